@@ -138,6 +138,7 @@ internal static class FetchReader
 
         private void ReadRecords(PartitionLog log, long upper)
         {
+            if (!_parameters.IsConsumer && Target.Loaded is null) log.DoubtEpochBorder(Target.FetchOffset, maxBytes);
             LogRead read = log.ReadCached(Target.FetchOffset, maxBytes, wholeFirstBatch, upper, nowMs, Target.Loaded, _parameters.IsRepair);
             if (read.Error != ErrorCode.None)
             {
@@ -184,11 +185,7 @@ internal static class FetchReader
                 Target.Fail(ErrorCode.OffsetOutOfRange);
                 return false;
             }
-
-            // The epoch only begins here. If the follower's last batch has it, that is damage.
-            int before = _parameters.IsConsumer ? -1 : log.EpochAt(Target.FetchOffset - 1);
-            if (before >= 0 && before < end.Epoch && log.EpochAt(Target.FetchOffset) == Target.LastFetchedEpoch)
-                end = new EpochEnd(before, Target.FetchOffset);
+            if (!_parameters.IsConsumer) end = log.FindEndBeforeEpoch(Target.LastFetchedEpoch, Target.FetchOffset) ?? end;
             if (end.Epoch >= Target.LastFetchedEpoch && end.EndOffset >= Target.FetchOffset) return true;
             Target.Diverging = end;
             return false;

@@ -144,12 +144,14 @@ public readonly struct LogRepair
         state.Damage.Suspect(rest);
     }
 
-    /// <summary>Call it before a roll. Otherwise, the next start could take a deleted segment for the work of retention.</summary>
-    internal static void SuspectIfDeleted(LogState state, LogSegment segment)
+    /// <summary>Before a roll or a cut: a start could take a deleted or shortened file for retention or compaction.</summary>
+    internal static void SuspectIfShort(LogState state, LogSegment segment)
     {
         string path = SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log);
-        if (!state.Damage.IsTracked || state.Directory.Disk.FileExists(path)) return;
+        if (!state.Damage.IsTracked || state.Directory.Disk.Find(path)?.Length >= segment.SizeBytes) return;
         CreateMissingFiles(state, segment);
+        DoubtIfUnlisted(state, state.Segments.FloorIndex(segment.BaseOffset));
+        state.Inventory.SaveDamage();
         using var held = state.Lock.EnterScope();
         state.Damage.Suspect(segment);
     }

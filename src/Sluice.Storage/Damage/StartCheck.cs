@@ -44,8 +44,10 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     public void CompareFiles(IReadOnlyDictionary<long, SegmentFound> orphans)
     {
         if (!state.Damage.IsTracked) return;
-        foreach (ListedSegment listed in _file.Segments.Values.Where(listed => listed.EndOffset > opening.LogStartOffset))
+        foreach (ListedSegment listed in _file.Segments.Values)
         {
+            // Deleted records come back if the checkpoint of the log start is lost. So no gap may stay between them.
+            if (listed.EndOffset <= opening.LogStartOffset && state.Segments.FloorIndex(listed.BaseOffset) < 0) continue;
             if (!state.Segments.HasBase(listed.BaseOffset)) AddEmpty(listed.BaseOffset, orphans);
             LogSegment segment = state.Segments[state.Segments.FloorIndex(listed.BaseOffset)];
             segment.Listed = listed;

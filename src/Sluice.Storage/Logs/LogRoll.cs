@@ -38,7 +38,7 @@ internal static class LogRoll
         LogSegment active = state.Segments.Active;
         long newBase = Math.Max(baseOffset, state.LogEndOffset);
         if (active.SizeBytes == 0 && active.BaseOffset == newBase) return;
-        LogRepair.SuspectIfDeleted(state, active);
+        LogRepair.SuspectIfShort(state, active);
         active.MaxTimestamp(); // read from the disk now if need be, not under the lock
         bool isFlushed;
         using (state.Lock.EnterScope())

@@ -12,32 +12,40 @@ namespace Sluice.Storage.Logs;
 internal static class LogTruncation
 {
     /// <summary>Removes all batches from the one with <paramref name="offset"/> on.</summary>
-    public static void TruncateTo(LogState state, long offset)
+    public static void TruncateTo(LogState state, long offset, long nowMs)
     {
         int last = Math.Max(0, state.Segments.FloorIndex(offset));
         LogSegment segment = state.Segments[last];
-        if (state.Damage.IsTracked) LogRepair.CreateMissingFiles(state, segment);
+        LogRepair.SuspectIfShort(state, segment);
+        bool endsInDamage = false;
         if (offset < state.LogEndOffset)
         {
             // A cut by damaged offsets would leave a gap that nothing shows later.
-            bool isDoubtful = state.Damage.IsTracked && segment.Health == SegmentHealth.Sound && !segment.IsBorder(segment.FindCut(offset));
+            bool isDoubtful = state.Damage.IsTracked && segment.Health == SegmentHealth.Sound
+                && segment.FindCut(offset) is var found && (found.EndOffset < offset || !segment.IsBorder(found));
             if (isDoubtful || segment.Health == SegmentHealth.Suspect) LogRepair.SurveyNow(state, last);
             state.Inventory.Release(last, state.Segments.Count - last, cutsEnd: true);
             SegmentCut cut = segment.CloseGap(segment.FindCut(offset));
+
+            // Damaged records before the offset may be committed. A log that ended before them would count as sound and in sync.
+            endsInDamage = state.Damage.Ranges.Within(cut.EndOffset, offset).Length > 0;
+            long end = endsInDamage ? offset : cut.EndOffset;
             using (state.Lock.EnterScope()) state.Producers.KeepOnlyTransactions(); // after a failure, the log is not used any more
 
             // A transaction that loses its marker must be open again at once. Otherwise readers would take its records for committed.
-            ProducerStates producers = LoadProducers(state, cut.EndOffset);
+            ProducerStates producers = LoadProducers(state, end);
             LogSegment[] dropped;
             using (state.Lock.EnterScope())
             {
                 dropped = state.Segments.TakeFrom(last + 1);
                 segment.ApplyCut(cut);
-                if (segment.Health != SegmentHealth.Sound) state.Damage.Suspect(segment); // its damage may be gone
+                segment.MustReachEnd = endsInDamage;
+                if (endsInDamage) state.Damage.DoubtProducers(segment.BaseOffset);
+                if (endsInDamage || segment.Health != SegmentHealth.Sound) state.Damage.Suspect(segment); // its damage may be gone
                 state.ReplaceProducers(producers);
 
                 // The log never ends inside of a batch, because recovery takes a gap for a loss.
-                SetEnd(state, Math.Max(cut.EndOffset, Math.Min(offset, state.LogStartOffset)));
+                SetEnd(state, Math.Max(end, Math.Min(offset, state.LogStartOffset)));
             }
 
             DeleteSnapshotsBehind(state, state.LogEndOffset);
@@ -52,6 +60,9 @@ internal static class LogTruncation
         // Even when nothing was cut, the leader may contradict an epoch that begins at the very end.
         using (state.Lock.EnterScope()) state.Epochs.TruncateFromEnd(Math.Min(offset, state.LogEndOffset + 1));
         state.SaveEpochs();
+        if (!endsInDamage) return;
+        state.Inventory.SaveDamage();
+        LogRoll.Roll(state, offset, nowMs); // so that no append hides the gap
     }
 
     /// <summary>Removes everything. The log begins again at <paramref name="offset"/>.</summary>
@@ -64,7 +75,7 @@ internal static class LogTruncation
         state.Inventory.Release(0, state.Segments.Count, cutsEnd: true);
 
         // The new segment comes first, because recovery takes a log without any segment for one that has lost its records.
-        if (state.Segments.HasBase(offset)) TruncateTo(state, offset);
+        if (state.Segments.HasBase(offset)) TruncateTo(state, offset, nowMs);
         LogSegment first = state.Segments.HasBase(offset)
             ? state.Segments[state.Segments.FloorIndex(offset)]
             : LogSegment.Create(state.Directory, state.Path, offset, nowMs);

@@ -1,6 +1,7 @@
 using Sluice.Base.Buffers;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Epochs;
 
 namespace Sluice.Storage.Logs;
 
@@ -56,6 +57,12 @@ public sealed partial class PartitionLog
                 segment.Sound.Age(segment.SizeBytes, _state.Segments.EndOffset(i, LogEndOffset));
         }
     }
+
+    /// <inheritdoc cref="EpochBorders.Doubt"/>
+    public void DoubtEpochBorder(long offset, int maxBytes) => EpochBorders.Doubt(_state, offset, maxBytes);
+
+    /// <inheritdoc cref="EpochBorders.FindEndBefore"/>
+    public EpochEnd? FindEndBeforeEpoch(int epoch, long offset) => EpochBorders.FindEndBefore(_state, epoch, offset);
 
     /// <summary>Writer: takes a step of the repair. Returns the default if the log is closed, or a file has failed.</summary>
     public T? Repair<T>(Func<LogRepair, T> step)

@@ -243,7 +243,7 @@ public sealed partial class PartitionLog : IDisposable
     {
         // The log start must not move past records in the remote store: as a leader, this replica would delete them.
         if (offset < _state.Segments[0].BaseOffset) TruncateFullyAndStartAt(Math.Min(offset, LogStartOffset), nowMs);
-        else Truncate(() => LogTruncation.TruncateTo(_state, offset));
+        else Truncate(() => LogTruncation.TruncateTo(_state, offset, nowMs));
     }
 
     /// <summary>

@@ -204,7 +204,7 @@ internal sealed partial class LogSegment
     public void Save()
     {
         SaveIndexes();
-        Aborted.Entries.SaveAgain(); // nothing has checked the file while the segment was active
+        if (Log.Directory?.Space.IsShort != true) Aborted.Entries.SaveAgain(); // nothing has checked the file while it was active
         CutSpare();
     }
 

@@ -33,9 +33,6 @@ internal readonly record struct FollowerEnd(long Offset, int Epoch, int LeaderEp
             bool isUncommittedGap = hasGap && isLast && !IsCompacted && batch.BaseOffset > HighWatermark;
             if (isContradicted || isUncommittedGap || (i > 0 && batch.BaseOffset < end)) return i;
 
-            // Either batch at the border of two epochs may have got the other's by damage. A leader checks that of the first batch.
-            if (i > 0 && batch.PartitionLeaderEpoch != epoch) return Math.Max(1, i - 1);
-
             // These may be right: after a change of the cleanup policy, a start within a batch, or a restore of the metadata.
             bool isOdd = (hasGap && isLast && (!IsCompacted || i > 0 || batch.BaseOffset > HighWatermark)) || batch.BaseOffset < end
                 || (batch.PartitionLeaderEpoch != -1 && batch.PartitionLeaderEpoch < epoch) || batch.PartitionLeaderEpoch > LeaderEpoch

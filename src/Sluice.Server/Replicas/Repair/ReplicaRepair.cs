@@ -101,8 +101,12 @@ internal sealed class ReplicaRepair(RepairContext context, Action<ReplicaRepair>
 
         if (attempt.Problem is { } problem && _problems.TryTake(context.Lane.Now, out _))
             context.Services.Log.RepairWaits(Partition.Name, problem);
-        if (attempt.Hopeless is { } answers && !Partition.IsBeyondRepair) ReportBeyondRepair(answers);
-        using (context.Log.Lock.EnterScope()) context.Log.MayComeBack = attempt.Hopeless is not { AreComplete: true };
+        if (attempt.Hopeless is { } answers)
+        {
+            if (!Partition.IsBeyondRepair) ReportBeyondRepair(answers);
+            using (context.Log.Lock.EnterScope()) context.Log.MayComeBack = !answers.AreComplete;
+        }
+
         SetBeyondRepair(attempt.Hopeless is not null || (Partition.IsBeyondRepair && !attempt.HasProgressed));
         if (!IsOver)
         {

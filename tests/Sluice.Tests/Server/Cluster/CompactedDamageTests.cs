@@ -52,6 +52,39 @@ public sealed class CompactedDamageTests
         Assert.False(Replica(member).Log!.NeedsRepair);
     }
 
+    [Fact]
+    public void A_repair_of_one_batch_does_not_keep_the_wrong_offset_of_another()
+    {
+        DamagedCluster cluster = Compact(replicas: 3);
+        SteppedMember harmed = cluster.Replicas[1];
+        byte[] sound = Read(harmed, 0);
+        Flip(harmed, 0, position: 7);
+        Flip(harmed, 2);
+
+        Scrub(harmed);
+
+        cluster.WaitUntilSound();
+        Assert.Equal(sound, Read(harmed, 0));
+    }
+
+    [Fact]
+    public void A_segment_that_is_shortened_before_its_roll_does_not_count_as_compacted_after_a_crash()
+    {
+        var cluster = new DamagedCluster(replicas: 3, ("cleanup.policy", "compact"));
+        for (int i = 0; i < 4; i++) cluster.WriteWithKey();
+        SteppedMember harmed = cluster.Replicas[1];
+        cluster.Restart(harmed, static () => { });
+        cluster.WaitUntilSound();
+        Shorten(harmed, 0, batches: 2);
+
+        Replica(harmed).Log!.Roll(cluster.Nodes.NowMs);
+        harmed.Kill();
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        DamageScenes.AssertEqual(cluster);
+    }
+
     private static void Scrub(SteppedMember member)
     {
         using SegmentCheck check = Replica(member).Log!.BeginCheck(0)!;

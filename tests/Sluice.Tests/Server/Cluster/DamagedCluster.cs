@@ -52,6 +52,13 @@ internal sealed class DamagedCluster
         member.Disk.FlipBit(PathOf(baseOffset), start + position, bit);
     }
 
+    public static void Shorten(SteppedMember member, long baseOffset, int batches)
+    {
+        int size = Batches.Headers(Read(member, baseOffset)).Take(batches).Sum(static batch => batch.TotalSize);
+        using IDiskFile file = member.Disk.Open(PathOf(baseOffset), DiskOpenMode.ReadWrite);
+        file.Truncate(size);
+    }
+
     public static void DeleteSegment(SteppedMember member, long baseOffset)
     {
         foreach (var file in ((IDisk)member.Disk).List(Folder, SegmentFiles.Name(baseOffset, ".")))

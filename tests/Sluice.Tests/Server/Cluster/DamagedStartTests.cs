@@ -40,15 +40,18 @@ public sealed class DamagedStartTests
         Assert.Equal([0, 3, 4], Batches.Headers(Read(harmed, 0)).Select(static batch => batch.BaseOffset));
     }
 
-    [Fact]
-    public void A_damaged_segment_whose_records_are_all_deleted_is_removed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_damaged_segment_whose_records_are_all_deleted_is_removed(bool isFoundByStart)
     {
         _cluster.Write(8);
         Assert.Equal(0, _cluster.Leader().Connect().DeleteRecords(Topic, 0, PerSegment).ErrorCode);
         SteppedMember harmed = _cluster.Replicas[1];
-        Flip(harmed, 4);
 
-        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(0)!) check.Step(int.MaxValue);
+        if (isFoundByStart) _cluster.Restart(harmed, () => Shorten(harmed, 0, batches: 2));
+        else Flip(harmed, 4);
+        using (SegmentCheck? check = isFoundByStart ? null : Replica(harmed).Log!.BeginCheck(0)) check?.Step(int.MaxValue);
 
         _cluster.WaitUntilSound();
         Assert.False(harmed.Disk.FileExists(PathOf(0)));

@@ -1,6 +1,5 @@
 using Sluice.Protocol.Errors;
 using Sluice.Storage.Damage;
-using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 using Xunit;
@@ -102,6 +101,48 @@ public sealed class HalfKnownDamageTests
         Assert.Equal(8, only.Disk.Find(index)!.Value.Length);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_truncation_does_not_end_at_damage_before_its_offset(bool isShortened)
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(4);
+        SteppedMember harmed = cluster.Replicas[1];
+        if (isShortened) Shorten(harmed, 0, batches: 1);
+        else Flip(harmed, 1, position: 8);
+
+        Replica(harmed).Log!.TruncateTo(3, cluster.Nodes.NowMs);
+
+        Assert.Equal(3, Replica(harmed).Log!.LogEndOffset);
+        cluster.Restart(harmed, static () => { });
+        cluster.WaitUntilSound();
+        DamageScenes.AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_follower_whose_log_ends_within_an_accepted_loss_catches_up()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(7);
+        cluster.Stop(cluster.Replicas[2]);
+        for (int i = 0; i < 3; i++) cluster.WriteWithKey();
+        foreach (SteppedMember harmed in cluster.Replicas[..2])
+        {
+            for (int offset = 8; offset >= 6; offset--) Flip(harmed, offset);
+            using SegmentCheck check = Replica(harmed).Log!.BeginCheck(PerSegment)!;
+            check.Step(int.MaxValue);
+        }
+        cluster.WaitFor(() => cluster.Replicas[..2].All(static one => Replica(one).IsBeyondRepair));
+        foreach (SteppedMember harmed in cluster.Replicas[..2]) harmed.Broker!.Repairs.AcceptLoss(Replica(harmed));
+        cluster.WaitFor(() => cluster.Replicas[..2].All(static one => !Replica(one).Log!.NeedsRepair));
+
+        cluster.Start(cluster.Replicas[2]);
+
+        cluster.WaitUntilSound();
+        Assert.Equal([.. cluster.Written[..7], cluster.Written[9]], cluster.Replicas[2].Connect().ReadAll(Topic));
+    }
+
     [Fact]
     public void A_search_by_time_does_not_pass_over_records_that_are_being_repaired()
     {
@@ -128,8 +169,7 @@ public sealed class HalfKnownDamageTests
         cluster.Restart(harmed, () =>
         {
             Flip(harmed, 8, position: 7);
-            using IDiskFile file = harmed.Disk.Open(PathOf(5), DiskOpenMode.ReadWrite);
-            file.Truncate(file.Length / PerSegment * 4);
+            Shorten(harmed, PerSegment, batches: 4);
         });
 
         cluster.WaitUntilSound();

@@ -34,6 +34,19 @@ public sealed class RestoredMetadataTests
         Assert.All(cluster.Replicas, static one => Assert.Equal(8, EndOf(one)));
     }
 
+    [Fact]
+    public void No_follower_is_told_to_truncate_at_an_epoch_that_begins_later_than_its_batches()
+    {
+        var log = Replica(DamageScenes.WriteInTwoEpochs().Leader()).Log!;
+        using var held = log.Lock.EnterScope();
+        Assert.Equal(0, log.FindEndBeforeEpoch(1, 7)?.Epoch);
+
+        log.AssignEpoch(5, 18);
+        log.AssignEpoch(1, 18);
+
+        Assert.Null(log.FindEndBeforeEpoch(1, 18));
+    }
+
     private static long? EndOf(SteppedMember member) => member.Broker?.View.Topics.Find(Topic)?[0]?.Log?.LogEndOffset;
 
     private static string FolderOf(SteppedMember member) => $"{member.MetadataLogDir}/__cluster_metadata-0";

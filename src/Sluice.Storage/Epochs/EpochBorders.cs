@@ -1,0 +1,50 @@
+using Sluice.Storage.Damage;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
+
+namespace Sluice.Storage.Epochs;
+
+/// <summary>
+/// Where two leader epochs meet, damage can give a batch the epoch of its neighbour. The log then looks right to a follower, and only the
+/// leader knows better. Called under the lock.
+/// </summary>
+internal static class EpochBorders
+{
+    /// <summary>Lets the next read from an offset check its batches anew, if an epoch begins within about so many bytes.</summary>
+    public static void Doubt(LogState state, long offset, int maxBytes)
+    {
+        if (offset >= state.LogEndOffset || offset < state.LocalStartOffset) return;
+        int epoch = state.Epochs.EpochAt(Math.Max(offset - 1, state.LogStartOffset));
+        if (epoch < 0 || epoch == state.Epochs.LatestEpoch || state.Segments.FloorIndex(offset) is not (>= 0 and int index)) return;
+        LogSegment segment = state.Segments[index];
+        long border = state.Epochs.EndOffsetFor(epoch, state.LogEndOffset).EndOffset;
+        long end = state.Segments.EndOffset(index, state.LogEndOffset);
+        if (border > end || segment.Health != SegmentHealth.Sound) return;
+        if (segment.Offsets.Entries.IsAtHand && segment.Offsets.PositionFor(border - 1) - segment.Offsets.PositionFor(offset) > maxBytes)
+            return;
+        segment.Sound.Forget(segment.SizeBytes, end);
+    }
+
+    /// <summary>
+    /// Returns the end of the epoch before, if an epoch only begins at an offset. Only then does it read a header, because a restore of the
+    /// metadata leaves epochs that begin later than their batches.
+    /// </summary>
+    public static EpochEnd? FindEndBefore(LogState state, int epoch, long offset)
+    {
+        int before = state.Epochs.EpochAt(offset - 1);
+        if (before < 0 || before >= epoch || state.Epochs.EpochAt(offset) != epoch) return null;
+        if (state.Segments.FloorIndex(offset - 1) is not (>= 0 and int index)) return null;
+        try
+        {
+            using FileLease file = state.Segments[index].Log.Acquire();
+            bool isRight = state.Segments[index].TryFind(file, offset - 1, out BatchEntry last, out _) && last.LeaderEpoch == before;
+            return isRight ? new EpochEnd(before, offset) : null;
+        }
+        catch (DiskException failure)
+        {
+            state.OnFileFailedUnderLock(failure);
+            return null;
+        }
+    }
+}
