@@ -185,7 +185,7 @@ internal static class FetchReader
                 Target.Fail(ErrorCode.OffsetOutOfRange);
                 return false;
             }
-            if (!_parameters.IsConsumer) end = log.FindEndBeforeEpoch(Target.LastFetchedEpoch, Target.FetchOffset) ?? end;
+            if (!_parameters.IsConsumer) end = log.FindEndBeforeEpoch(Target.LastFetchedEpoch, Target.FetchOffset, nowMs) ?? end;
             if (end.Epoch >= Target.LastFetchedEpoch && end.EndOffset >= Target.FetchOffset) return true;
             Target.Diverging = end;
             return false;

@@ -27,18 +27,22 @@ internal static class EpochBorders
     }
 
     /// <summary>
-    /// Returns the end of the epoch before, if an epoch only begins at an offset. Only then does it read a header, because a restore of the
-    /// metadata leaves epochs that begin later than their batches.
+    /// Returns the end of the epoch before, if an epoch only begins at an offset. The batch before must be in memory and confirm that,
+    /// because a restore of the metadata leaves epochs that begin later than their batches.
     /// </summary>
-    public static EpochEnd? FindEndBefore(LogState state, int epoch, long offset)
+    public static EpochEnd? FindEndBefore(LogState state, int epoch, long offset, long nowMs)
     {
         int before = state.Epochs.EpochAt(offset - 1);
         if (before < 0 || before >= epoch || state.Epochs.EpochAt(offset) != epoch) return null;
         if (state.Segments.FloorIndex(offset - 1) is not (>= 0 and int index)) return null;
         try
         {
-            using FileLease file = state.Segments[index].Log.Acquire();
-            bool isRight = state.Segments[index].TryFind(file, offset - 1, out BatchEntry last, out _) && last.LeaderEpoch == before;
+            LogSegment segment = state.Segments[index];
+            using FileLease? file = segment.Offsets.Entries.IsAtHand ? segment.Log.TryAcquireOpen() : null;
+            if (file is null) return null;
+            var cached = new PageCacheReader();
+            cached.Begin(segment, file, nowMs, loaded: null);
+            bool isRight = segment.TryFind(cached, offset - 1, out BatchEntry last, out _) && last.LeaderEpoch == before;
             return isRight ? new EpochEnd(before, offset) : null;
         }
         catch (DiskException failure)

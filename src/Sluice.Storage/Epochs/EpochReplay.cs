@@ -57,6 +57,15 @@ internal static class EpochReplay
         state.Damage.Suspect(state.Segments[Math.Max(0, state.Segments.FloorIndex(start))]);
     }
 
+    /// <summary>Returns the epoch of the first batch of a segment, or −1.</summary>
+    public static int ReadFirst(LogSegment segment)
+    {
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        using FileLease file = segment.Log.Acquire();
+        var scan = new BatchScan(file, 0, segment.SizeBytes, buffer);
+        return scan.MoveNext() ? scan.Current.LeaderEpoch : -1;
+    }
+
     /// <summary>No checksum covers epochs, but they never decrease. So one that doesn't lie between its neighbours is damaged.</summary>
     public static bool IsOutOfLine(int before, int epoch, int next) =>
         next >= Math.Max(0, before) && (epoch < before || epoch > next);

@@ -171,11 +171,14 @@ internal sealed class LogLoader
 
         areLost = _state.Epochs.LatestEpoch < 0;
         if (areLost) EpochReplay.Run(_state, long.MaxValue);
-        if (_opening.CleanShutdown || _state.Epochs.LatestEpoch < 0 || _state.Segments.Count == 0) return;
+        if (_state.Epochs.LatestEpoch < 0 || _state.Segments.Count == 0) return;
 
-        // If the log start moved and its checkpoint was not written, records came back whose epochs are only in their batches.
+        // If the log start moved and its checkpoint is old or lost, records came back whose epochs are only in their batches.
         long first = _state.Epochs.Entries[0].StartOffset;
-        if (first > Math.Max(_state.LogStartOffset, _state.Segments[0].BaseOffset)) EpochReplay.Run(_state, first);
+        if (first <= Math.Max(_state.LogStartOffset, _state.Segments[0].BaseOffset)) return;
+
+        // Old formats have no epochs, and must not be read at each start.
+        if (!_opening.CleanShutdown || EpochReplay.ReadFirst(_state.Segments[0]) != -1) EpochReplay.Run(_state, first);
     }
 
     private void SetOffsets()

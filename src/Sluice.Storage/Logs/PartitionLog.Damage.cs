@@ -62,7 +62,7 @@ public sealed partial class PartitionLog
     public void DoubtEpochBorder(long offset, int maxBytes) => EpochBorders.Doubt(_state, offset, maxBytes);
 
     /// <inheritdoc cref="EpochBorders.FindEndBefore"/>
-    public EpochEnd? FindEndBeforeEpoch(int epoch, long offset) => EpochBorders.FindEndBefore(_state, epoch, offset);
+    public EpochEnd? FindEndBeforeEpoch(int epoch, long offset, long nowMs) => EpochBorders.FindEndBefore(_state, epoch, offset, nowMs);
 
     /// <summary>Writer: takes a step of the repair. Returns the default if the log is closed, or a file has failed.</summary>
     public T? Repair<T>(Func<LogRepair, T> step)

@@ -150,9 +150,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     private int ReadEpochBehind()
     {
         int next = state.Segments.FloorIndex(segment.BaseOffset) + 1;
-        if (next >= state.Segments.Count) return -1;
-        using FileLease lease = state.Segments[next].Log.Acquire();
-        return BatchAt(lease, 0, state.Segments[next].SizeBytes) is { Size: > 0 } first ? first.LeaderEpoch : -1;
+        return next < state.Segments.Count ? EpochReplay.ReadFirst(state.Segments[next]) : -1;
     }
 
     private bool BeginsSegment(long offset) => state.Segments[Math.Max(0, state.Segments.FloorIndex(offset))].BaseOffset == offset;

@@ -280,6 +280,19 @@ public sealed class DamagedEpochTests
     }
 
     [Fact]
+    public void Deleted_records_that_come_back_with_a_lost_checkpoint_have_their_epoch()
+    {
+        var cluster = new DamagedCluster(replicas: 1);
+        cluster.Write(4);
+        SteppedMember only = cluster.Replicas[0];
+        Assert.Equal(0, only.Connect().DeleteRecords(Topic, 0, 2).ErrorCode);
+
+        cluster.Restart(only, () => only.Disk.DeleteFile($"/data/{OffsetCheckpointFile.LogStartName}"));
+
+        Assert.Equal((0, 0), (Replica(only).Log!.LogStartOffset, Replica(only).Log!.EpochAt(0)));
+    }
+
+    [Fact]
     public void Compaction_does_not_copy_a_wrong_epoch()
     {
         var cluster = new DamagedCluster(configs: [("cleanup.policy", "compact"), ("min.cleanable.dirty.ratio", "0")]);

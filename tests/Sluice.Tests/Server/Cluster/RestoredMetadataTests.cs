@@ -39,12 +39,12 @@ public sealed class RestoredMetadataTests
     {
         var log = Replica(DamageScenes.WriteInTwoEpochs().Leader()).Log!;
         using var held = log.Lock.EnterScope();
-        Assert.Equal(0, log.FindEndBeforeEpoch(1, 7)?.Epoch);
+        Assert.Equal(0, log.FindEndBeforeEpoch(1, 7, nowMs: 0)?.Epoch);
 
         log.AssignEpoch(5, 18);
         log.AssignEpoch(1, 18);
 
-        Assert.Null(log.FindEndBeforeEpoch(1, 18));
+        Assert.Null(log.FindEndBeforeEpoch(1, 18, nowMs: 0));
     }
 
     private static long? EndOf(SteppedMember member) => member.Broker?.View.Topics.Find(Topic)?[0]?.Log?.LogEndOffset;
