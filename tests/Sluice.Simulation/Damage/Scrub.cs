@@ -28,12 +28,32 @@ internal sealed class Scrub(ClusterWorld world, LossGuard guard, ProcessFaults p
         _nextMs = world.Cluster.NowMs + PauseMs;
         if (Restart()) return false;
         foreach (SteppedMember broker in world.Brokers.Where(static one => one is { IsServing: true, IsStopping: false })) Check(broker);
+        if (world.AreServing) AcceptUncopied();
         if (!guard.IsHealthy() || world.Brokers.Any(static one => one.IsStopping)) return false;
         if (world.Brokers.SelectMany(LogsOf).Any(static log => log.NeedsRepair || log.Directory.IsOffline)) return false;
         world.Trace.Add($"a scrub finds all replicas sound");
         world.Tally.Count(Counter.CleanScrubs);
         world.Damage.Close();
         return true;
+    }
+
+    /// <summary>
+    /// What a leader has appended to a deleted file has no good copy until a follower has fetched it. An operator must give that up. The
+    /// checkers still notice if a committed record goes with it.
+    /// </summary>
+    private void AcceptUncopied()
+    {
+        foreach (SteppedMember broker in world.Brokers)
+        {
+            foreach (PartitionLog log in LogsOf(broker).Where(static log => log is { IsBeyondRepair: true, MayComeBack: false }))
+            {
+                var others = world.Brokers.SelectMany(LogsOf).Where(one => one != log && one.Partition == log.Partition);
+                long end = log.Damage[^1].EndOffset;
+                if (end <= log.HighWatermark || others.Any(one => one.LogEndOffset >= end)) continue;
+                world.Trace.Add($"the uncopied end of {log.Partition} on {broker.Id} is given up");
+                broker.Broker!.Repairs.AcceptLoss(broker.Broker.View.Topics.Find(log.Partition.Topic)![log.Partition.Partition]!);
+            }
+        }
     }
 
     private bool Restart()
