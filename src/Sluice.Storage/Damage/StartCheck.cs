@@ -56,6 +56,9 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
             if (segment.MustReachEnd) state.Damage.Suspect(segment);
         }
 
+        // A listed segment has a successor. Without it, the offset of the last batch would say where the loss begins, and may be damaged.
+        if (state.Segments.Count > 0 && state.Segments.Active.Listed is { } last && last.EndOffset > last.BaseOffset)
+            AddEmpty(last.EndOffset, orphans).MustReachEnd = false;
         if (Closed?.Active is { } active && state.Segments.Count > 0 && state.Segments.Active.BaseOffset == active.BaseOffset)
             state.Segments.Active.HasWrongAborted = HasOtherAborted(state.Segments.Active, active);
         foreach (long baseOffset in orphans.Keys.Where(baseOffset => !state.Segments.HasBase(baseOffset)))

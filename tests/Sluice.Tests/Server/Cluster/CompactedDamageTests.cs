@@ -1,3 +1,4 @@
+using Sluice.Protocol.Records;
 using Sluice.Stepped;
 using Sluice.Storage.Damage;
 using Xunit;
@@ -83,6 +84,27 @@ public sealed class CompactedDamageTests
 
         cluster.WaitUntilSound();
         DamageScenes.AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_lost_last_segment_begins_where_it_did_although_the_offset_before_it_has_grown()
+    {
+        DamagedCluster cluster = Compact(replicas: 3);
+        using var batch = new RecordBatchBuilder(new RecordBatchSettings());
+        for (int key = 7; key < 10; key++) batch.Append(Batches.NowMs, BitConverter.GetBytes(key), "v"u8.ToArray());
+        Assert.Equal(0, cluster.Leader().Connect().Produce(Topic, 0, batch.Build()).ErrorCode);
+        SteppedMember harmed = cluster.Replicas[1];
+
+        cluster.Restart(harmed, () =>
+        {
+            Flip(harmed, 2, position: 7);
+            DeleteSegment(harmed, PerSegment);
+        });
+        cluster.WaitUntilSound();
+        Scrub(harmed);
+
+        cluster.WaitUntilSound();
+        Assert.Equal(cluster.Leader().Connect().ReadAll(Topic), harmed.Connect().ReadAll(Topic));
     }
 
     private static void Scrub(SteppedMember member)
