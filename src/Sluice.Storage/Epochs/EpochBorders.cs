@@ -15,7 +15,7 @@ internal static class EpochBorders
     public static void Doubt(LogState state, long offset, int maxBytes)
     {
         if (offset >= state.LogEndOffset || offset < state.LocalStartOffset) return;
-        int epoch = state.Epochs.EpochAt(Math.Max(offset - 1, state.LogStartOffset));
+        int epoch = state.Epochs.EpochAt(offset);
         if (epoch < 0 || epoch == state.Epochs.LatestEpoch || state.Segments.FloorIndex(offset) is not (>= 0 and int index)) return;
         LogSegment segment = state.Segments[index];
         long border = state.Epochs.EndOffsetFor(epoch, state.LogEndOffset).EndOffset;

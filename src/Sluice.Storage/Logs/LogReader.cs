@@ -147,7 +147,8 @@ internal sealed class LogReader(LogState state)
             if (segment.Sound.Find(offset, all.To, all.EndOffset) is not { } run || EndsSoon(segment, run, all, limits))
                 return Check(index, offset, limits, out read);
             _guard.Begin(segment, lease, nowMs, loaded);
-            bool isHere = TryLocate(segment, _guard, run, limits, out long position, out int length, out long firstOffset);
+            bool isHere = TryLocate(segment, _guard, run, limits, out long position, out int length, out BatchEntry first);
+            long firstOffset = isHere ? first.BaseOffset : long.MaxValue;
             int cached = _guard.ColdAt < 0 && length > 0 ? _guard.CachedBytes(position, length) : 0;
             if (_guard.ColdAt >= 0)
             {
@@ -169,12 +170,7 @@ internal sealed class LogReader(LogState state)
                 return true;
             }
 
-            // A gap may be damage that has come since the bytes were written or checked. A compacted log has too many to check them again.
-            if (firstOffset > offset && segment.Health == SegmentHealth.Sound)
-            {
-                if (!state.Settings.IsCompact && loaded?.HasChecked != true) segment.Sound.Forget(all.To, all.EndOffset);
-                if (segment.Sound.FindChecked(offset) is null) return Check(index, offset, limits, out read);
-            }
+            if (MustCheck(segment, all, offset, isHere ? first : null, loaded)) return Check(index, offset, limits, out read);
             isTaken = length > 0;
             if (isTaken) read = new LogRead(new FileRegion(lease, position, length, cached), state, segment.BaseOffset);
             return isHere;
@@ -183,6 +179,19 @@ internal sealed class LogReader(LogState state)
         {
             if (!isTaken) lease.Dispose();
         }
+    }
+
+    /// <summary>
+    /// A gap or an odd leader epoch may be damage that has come since the bytes were written or checked. A compacted log has too many gaps
+    /// to check them again.
+    /// </summary>
+    private bool MustCheck(LogSegment segment, SoundRun all, long offset, BatchEntry? first, ColdBytes? loaded)
+    {
+        bool isOdd = first is { LeaderEpoch: not -1 } batch
+            && state.Epochs.EpochAt(batch.LastOffset) is >= 0 and int known && known != batch.LeaderEpoch;
+        if ((first?.BaseOffset <= offset && !isOdd) || segment.Health != SegmentHealth.Sound) return false;
+        if ((isOdd || !state.Settings.IsCompact) && loaded?.HasChecked != true) segment.Sound.Forget(all.To, all.EndOffset);
+        return segment.Sound.FindChecked(offset) is null;
     }
 
     private SoundRun All(int index) =>
@@ -208,10 +217,10 @@ internal sealed class LogReader(LogState state)
     /// offset (position −1), or the first one does not fit.
     /// </summary>
     private bool TryLocate(
-        LogSegment segment, IFileSource file, SoundRun run, in ReadLimits limits, out long position, out int length, out long firstOffset)
+        LogSegment segment, IFileSource file, SoundRun run, in ReadLimits limits, out long position, out int length, out BatchEntry first)
     {
-        bool isFound = segment.TryFind(file, limits.Offset, out BatchEntry first, out int damagedAt, run);
-        (position, length, firstOffset) = (damagedAt, 0, isFound ? first.BaseOffset : long.MaxValue);
+        bool isFound = segment.TryFind(file, limits.Offset, out first, out int damagedAt, run);
+        (position, length) = (damagedAt, 0);
         if (!isFound) return false;
         int end = EndPosition(segment, file, run, limits.UpperOffset, out damagedAt);
         if (first.LastOffset >= run.EndOffset) damagedAt = first.Position;

@@ -22,13 +22,13 @@ internal static class LogTruncation
         {
             // A cut by damaged offsets would leave a gap that nothing shows later.
             bool isDoubtful = state.Damage.IsTracked && segment.Health == SegmentHealth.Sound
-                && segment.FindCut(offset) is var found && (found.EndOffset < offset || !segment.IsBorder(found));
+                && segment.FindCut(offset) is var found && (found.IsAtDamage || !segment.IsBorder(found));
             if (isDoubtful || segment.Health == SegmentHealth.Suspect) LogRepair.SurveyNow(state, last);
             state.Inventory.Release(last, state.Segments.Count - last, cutsEnd: true);
             SegmentCut cut = segment.CloseGap(segment.FindCut(offset));
 
             // Damaged records before the offset may be committed. A log that ended before them would count as sound and in sync.
-            endsInDamage = state.Damage.Ranges.Within(cut.EndOffset, offset).Length > 0;
+            endsInDamage = segment.Health != SegmentHealth.Sound && state.Damage.Ranges.Within(cut.EndOffset, offset).Length > 0;
             long end = endsInDamage ? offset : cut.EndOffset;
             using (state.Lock.EnterScope()) state.Producers.KeepOnlyTransactions(); // after a failure, the log is not used any more
 
@@ -41,7 +41,7 @@ internal static class LogTruncation
                 segment.ApplyCut(cut);
                 segment.MustReachEnd = endsInDamage;
                 if (endsInDamage) state.Damage.DoubtProducers(segment.BaseOffset);
-                if (endsInDamage || segment.Health != SegmentHealth.Sound) state.Damage.Suspect(segment); // its damage may be gone
+                if (segment.Health != SegmentHealth.Sound) state.Damage.Suspect(segment); // its damage may be gone
                 state.ReplaceProducers(producers);
 
                 // The log never ends inside of a batch, because recovery takes a gap for a loss.

@@ -23,7 +23,7 @@ internal sealed partial class LogSegment
         if (TryFind(lease, offset, out BatchEntry batch, out int damagedAt, run))
             return new SegmentCut(offset, batch.Position, Math.Min(batch.BaseOffset, offset));
         return damagedAt >= 0
-            ? new SegmentCut(offset, damagedAt, EndOffsetBefore(lease, damagedAt))
+            ? new SegmentCut(offset, damagedAt, EndOffsetBefore(lease, damagedAt)) { IsAtDamage = true }
             : new SegmentCut(offset, run?.To ?? SizeBytes, offset);
     }
 
