@@ -179,7 +179,7 @@ internal sealed class ReplicaLoader(
                 LogOpenState opening = state with { FlushesRecovered = isFlushPromised };
                 var log = PartitionLog.Open(directory, partition, ofTopic, opening, lane.NowMs);
                 foreach (RecoveryLoss loss in log.RecoveryLosses) services.Log.RecordsLost(partition, directory.Path, loss);
-                if (services.Partitions.FlushBeforeAck) Flush(log);
+                if (services.Partitions.FlushBeforeAck || log.HasUnflushedSegments) Flush(log);
                 Uuid? assigned = AssignedDirectory(partition);
                 if (services.Directories.FirstOrDefault(other => other != directory && other.Id == assigned) is { } origin)
                     log.OnFoundAwayFrom(origin);
@@ -234,12 +234,14 @@ internal sealed class ReplicaLoader(
 
     /// <summary>
     /// With <c>sluice.log.flush.before.ack</c>, consumers see only flushed records. Records that a crash left unflushed may have been
-    /// visible before it, so they are flushed before anybody reads the log.
+    /// visible before it, so they are flushed before anybody reads the log. Full segments always are, or the inventory would lack
+    /// them until the next roll.
     /// </summary>
     private static void Flush(PartitionLog log)
     {
         if (log.BeginFlush(log.LogEndOffset) is not { } work) return;
         work.Run();
         log.CompleteFlush(work);
+        log.ListSegments();
     }
 }

@@ -31,6 +31,9 @@ public sealed partial class PartitionLog
         set => _state.Damage.MayComeBack = value;
     }
 
+    /// <summary>True if a segment before the active one was not flushed to its end.</summary>
+    public bool HasUnflushedSegments => SegmentCount > 1 && RecoveryPoint < _state.Segments.Active.BaseOffset;
+
     /// <summary>True if segments were flushed that <see cref="ListSegments"/> has not added to the inventory yet.</summary>
     public bool HasUnlistedSegments => !_state.IsClosed && _state.Inventory.IsBehind;
 

@@ -73,6 +73,23 @@ public sealed class DamagedStartTests
     }
 
     [Fact]
+    public void A_first_segment_that_a_crash_had_left_unflushed_is_missed_after_the_next_one()
+    {
+        _cluster.Write(8);
+        SteppedMember harmed = _cluster.Replicas[1];
+        harmed.Kill();
+        _cluster.Start(harmed);
+        _cluster.WaitUntilSound();
+
+        harmed.Kill();
+        DeleteSegment(harmed, 0);
+        _cluster.Start(harmed);
+
+        _cluster.WaitUntilSound();
+        AssertEqual(_cluster);
+    }
+
+    [Fact]
     public void A_first_segment_comes_back_although_the_inventory_and_the_epochs_are_lost_with_it()
     {
         _cluster.Write(18);
