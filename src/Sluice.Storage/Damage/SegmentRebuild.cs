@@ -218,7 +218,7 @@ public sealed class SegmentRebuild : IDisposable
             _new ??= new RebuiltSegment(_old, Math.Min(_old.BaseOffset, ownEnd), _producers);
             for (int stepEnd = 0; hasOwn && own.Current.BaseOffset < ownEnd; hasOwn = own.MoveNext())
             {
-                if (own.Current.BaseOffset >= _doneTo) AppendOwn(own);
+                if (Stays(own.Current, ownEnd)) AppendOwn(own);
                 if (own.Current.End < stepEnd) continue;
                 stepEnd = own.Current.End + Math.Min(StepBytes, int.MaxValue - own.Current.End);
                 yield return RebuildStep.Continue;
@@ -240,6 +240,10 @@ public sealed class SegmentRebuild : IDisposable
         _new.Files.Finish();
         yield return RebuildStep.Replace;
     }
+
+    /// <summary>False for an own batch that reaches into fetched ones. Its offset is damaged.</summary>
+    private bool Stays(in BatchEntry own, long fetchedFrom) =>
+        own.BaseOffset >= _doneTo && (_answer is null || own.LastOffset < fetchedFrom);
 
     private void AppendOwn(SoundBatches own)
     {

@@ -28,6 +28,23 @@ public sealed class DamagedStartTests
     }
 
     [Fact]
+    public void A_batch_whose_offset_has_fallen_below_the_log_start_is_replaced()
+    {
+        _cluster.Write(3);
+        SteppedClient client = _cluster.Leader().Connect();
+        Assert.Equal(0, client.Produce(Topic, 0, Batches.Of("a", "b", "c")).ErrorCode);
+        Assert.Equal(0, client.DeleteRecords(Topic, 0, 3).ErrorCode);
+        SteppedMember harmed = _cluster.Replicas[1];
+        Flip(harmed, 3, position: 7);
+        Flip(harmed, 2);
+
+        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(0)!) check.Step(int.MaxValue);
+
+        _cluster.WaitUntilSound();
+        Assert.Equal([(3, "a"), (4, "b"), (5, "c")], harmed.Connect().ReadAll(Topic, from: 3));
+    }
+
+    [Fact]
     public void Deleted_records_leave_no_gap_before_the_fetched_ones()
     {
         _cluster.Write(18);
