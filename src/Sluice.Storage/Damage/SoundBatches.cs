@@ -23,6 +23,7 @@ internal sealed class SoundBatches : IDisposable
     private bool _isInFault;
     private (int Epoch, int Count) _odd; // the last batches, if they have the same epoch and the log has another one for them
     private long? _looseFrom; // where the offsets begin that the last batch may really have, if it followed no other directly
+    private long? _gapFrom; // of the first gap in the current run
     private uint? _sumLeft; // what the offsets of the remaining batches must add up to
     private bool _isLooseBehindFault;
     private bool _isAtEnd;
@@ -86,6 +87,7 @@ internal sealed class SoundBatches : IDisposable
             EndLoose(batch.BaseOffset, _isInFault);
             (_looseFrom, _isLooseBehindFault) = (_isInFault || batch.BaseOffset > Run.EndOffset ? Run.EndOffset : null, _isInFault);
             if (_isInFault) AddFault(batch.Position, batch.BaseOffset, isCertain: true);
+            else _gapFrom ??= _looseFrom;
             bool hasItsEpoch = HasItsEpoch(batch);
 
             _odd = hasItsEpoch ? default : (batch.LeaderEpoch, (_odd.Epoch == batch.LeaderEpoch ? _odd.Count : 0) + 1);
@@ -138,6 +140,10 @@ internal sealed class SoundBatches : IDisposable
 
     private void AddFault(int endPosition, long endOffset, bool isCertain)
     {
+        // Several batches may have moved up together, and have taken the offsets of the damaged bytes.
+        bool isGapOdd = Run.EndOffset == endOffset || !_segment.State.Settings.IsCompact;
+        if (_gapFrom is { } from && isCertain && isGapOdd) Doubts.Add(new DamagedRange(from, endOffset, IsCertain: false));
+        _gapFrom = null;
         Faults.Add(new DamagedRange(Run.EndOffset, endOffset, isCertain));
         if (Run.To > Run.From) EarlierRuns.Add(Run);
         Run = new SoundRun(endPosition, endPosition, endOffset, endOffset);

@@ -177,6 +177,21 @@ public sealed class HalfKnownDamageTests
     }
 
     [Fact]
+    public void Two_offsets_that_have_grown_alike_do_not_displace_the_batch_behind_them()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(7);
+        SteppedMember harmed = cluster.Replicas[1];
+        Flip(harmed, 0, position: 7, bit: 1);
+        Flip(harmed, 1, position: 7, bit: 1);
+
+        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(0)!) check.Step(int.MaxValue);
+
+        cluster.WaitUntilSound();
+        DamageScenes.AssertEqual(cluster);
+    }
+
+    [Fact]
     public void A_disk_without_room_for_a_note_of_damage_keeps_the_inventory()
     {
         var cluster = new DamagedCluster(replicas: 1);
