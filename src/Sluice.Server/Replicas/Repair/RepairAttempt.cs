@@ -154,10 +154,9 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         }
         else
         {
-            // If only some replicas have deleted these records, this one drops its damaged first ones, but no sound ones.
+            // If only some replicas have deleted these records, this one follows them only to the end of its damage.
             long? deletedTo = answers.DeletedTo;
-            if (answers.ExpiredTo is { } expiredTo && rebuild.Wanted.FirstOffset == context.Log.LogStartOffset)
-                deletedTo ??= Math.Min(expiredTo, rebuild.Wanted.EndOffset);
+            if (answers.ExpiredTo is { } expiredTo) deletedTo ??= Math.Min(expiredTo, rebuild.Wanted.EndOffset);
             Hold(null);
             AsWriter((repair, _) => repair.TryDrop(deletedTo, rebuild.EndOffset), isDropped =>
             {

@@ -123,8 +123,10 @@ public sealed class DamagedStartTests
         AssertEqual(_cluster);
     }
 
-    [Fact]
-    public void Records_that_have_expired_on_the_only_sound_replica_do_not_keep_the_others_damaged()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Records_that_have_expired_on_the_only_sound_replica_do_not_keep_the_others_damaged(int firstDamaged)
     {
         _cluster.Write(18);
         var log = Replica(_cluster.Replicas[2]).Log!;
@@ -133,7 +135,7 @@ public sealed class DamagedStartTests
 
         foreach (SteppedMember harmed in _cluster.Replicas[..2])
         {
-            for (int offset = PerSegment - 1; offset >= 0; offset--) Flip(harmed, offset);
+            for (int offset = PerSegment - 1; offset >= firstDamaged; offset--) Flip(harmed, offset);
             using SegmentCheck check = Replica(harmed).Log!.BeginCheck(0)!;
             check.Step(int.MaxValue);
         }
