@@ -5,7 +5,7 @@ namespace Sluice.Storage.Checkpoints;
 
 /// <summary>
 /// Has the <see cref="IDisk.BootId"/> with which all logs of a directory were last opened. While that is the machine's, no power cut can
-/// have torn what was written, so a bad batch between sound ones is damage. The file is not flushed, because it counts only until then.
+/// have torn what was written, so a bad batch between sound ones is damage. The file is not flushed, because a power cut outdates it.
 /// </summary>
 public sealed class BootFile(IDisk disk, string directory)
 {
@@ -30,7 +30,7 @@ public sealed class BootFile(IDisk disk, string directory)
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {
-            // The next start reckons with a power cut.
+            // Without the file, the next start assumes a power cut.
         }
     }
 }

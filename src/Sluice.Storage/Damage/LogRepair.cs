@@ -144,7 +144,7 @@ public readonly struct LogRepair
         state.Damage.Suspect(rest);
     }
 
-    /// <summary>Before a roll or a cut: a start could take a deleted or shortened file for retention or compaction.</summary>
+    /// <summary>Call it before a roll or a cut. Otherwise, a start could take lost bytes for retention or compaction.</summary>
     internal static void SuspectIfShort(LogState state, LogSegment segment)
     {
         string path = SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log);

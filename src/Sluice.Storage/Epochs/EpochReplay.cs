@@ -45,8 +45,8 @@ internal static class EpochReplay
     }
 
     /// <summary>
-    /// Under the lock: a follower gets a batch of an earlier epoch than its latest. If that fits to the one before, the latest was damaged
-    /// on the leader, where a response has ended with it.
+    /// Under the lock: replaces a follower's latest epoch, because the next batch has an earlier one. Epochs never decrease, so the
+    /// follower has copied a damaged one.
     /// </summary>
     public static void TakeBackLatest(LogState state, int epoch)
     {

@@ -177,7 +177,7 @@ internal sealed class LogLoader
         long first = _state.Epochs.Entries[0].StartOffset;
         if (first <= Math.Max(_state.LogStartOffset, _state.Segments[0].BaseOffset)) return;
 
-        // Old formats have no epochs, and a restore of the metadata leaves later ones. Neither must be read at each start.
+        // Old formats have no epochs, and a restore of the metadata leaves later ones. A clean start doesn't read such logs.
         if (!_opening.CleanShutdown || (uint)EpochReplay.ReadFirst(_state.Segments[0]) <= _state.Epochs.Entries[0].Epoch)
             EpochReplay.Run(_state, first);
     }
