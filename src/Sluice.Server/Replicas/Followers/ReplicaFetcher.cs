@@ -89,7 +89,10 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
 
         // Producers can't wait until a long fetch for other partitions ends. The leader serves one fetch of a connection at a time.
         if (_isFetching && _session.HasLongWait && _connection is { } busy) Connect(busy.Host, busy.Port);
-        FetchWhenFlushed(followed);
+
+        // An append of the last epoch may still be under way. The leader must hear where it ends, or would never have it removed.
+        if (followed.Partition.HasWriter) followed.Partition.RunAsWriter(lane, static (_, _) => true, _ => FetchWhenFlushed(followed));
+        else FetchWhenFlushed(followed);
     }
 
     /// <summary>Ends for good, and calls back for each partition as soon as nothing that was begun here can change its log.</summary>

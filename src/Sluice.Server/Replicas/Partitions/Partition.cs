@@ -86,6 +86,9 @@ internal sealed partial class Partition
     /// <summary>True if the replica is not served any more.</summary>
     public bool IsRetired => _isRetired;
 
+    /// <summary>True while work on the log runs or is queued.</summary>
+    public bool HasWriter => _writer is { IsTaken: true };
+
     /// <summary>The directory of the log, or null if the replica has none.</summary>
     public LogDirectory? Directory => _log?.Directory;
 

@@ -19,7 +19,9 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
 
     private PartitionWork? _first;
     private PartitionWork? _last;
-    private bool _isTaken;
+    private volatile bool _isTaken;
+
+    public bool IsTaken => _isTaken;
 
     /// <summary>
     /// Runs the work at once if nobody else writes to the log and the disk is not slow. Otherwise it runs later on another lane.

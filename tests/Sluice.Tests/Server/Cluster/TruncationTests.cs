@@ -1,11 +1,13 @@
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
+using Sluice.Server.Replicas.Partitions;
 using Sluice.Stepped;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
+using Sluice.Tests.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
@@ -97,6 +99,29 @@ public sealed class TruncationTests
         Leader().Kill();
         Assert.True(_cluster.RunUntil(() => former.Broker!.View.Topics.Find(Topic)![0]!.Leader is not null));
         Assert.Equal(2, former.Connect().Produce(Topic, 0, batch).BaseOffset);
+    }
+
+    [Fact]
+    public void A_write_that_outlasts_its_leadership_is_removed_although_no_more_records_come()
+    {
+        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 3);
+        Assert.True(_cluster.RunUntil(() => _cluster.Members.All(static one => one.Broker!.View.Topics.Find(Topic) is not null)));
+        Produce("a");
+        SteppedMember former = Leader();
+        BatchAppend[] late = [NativeBatch.From(Batches.Of("late"))];
+        var write = new LogTask((log, lane) => log.Append(late, 0, AppendOrigin.Client, lane.NowMs), isSlow: true);
+        former.Process!.Held = static lane => lane.StartsWith("append-", StringComparison.Ordinal);
+        Assert.Equal(SubmitResult.Queued, DamagedCluster.Replica(former).Submit(write, lane: null!));
+        foreach (SteppedMember other in _cluster.Members) Cut(former, other);
+        Assert.True(_cluster.RunUntil(() => State().HasLeader && State().Leader != former.Id));
+        foreach (SteppedMember other in _cluster.Members) Repair(former, other);
+        Assert.True(_cluster.RunUntil(() => DamagedCluster.Replica(former).IsFollowing(State().LeaderEpoch)));
+        _cluster.Scheduler.RunFor(5_000, int.MaxValue);
+
+        former.Process.Held = null;
+
+        Assert.True(_cluster.RunUntil(() => late[0].BaseOffset == 1 && State().Isr.Length == 3));
+        Assert.Equal(1, EndOffset(former));
     }
 
     private static long NotedRecoveryPoint(SteppedMember member) =>
