@@ -25,6 +25,8 @@ internal sealed class InventoryFile
 {
     public const string Name = "segment-inventory";
 
+    public InventoryScope Scope { get; private init; } = InventoryScope.Whole;
+
     public SortedDictionary<long, ListedSegment> Segments { get; } = [];
 
     public (ListedSegment Active, uint EpochSum)? Closed { get; private set; }
@@ -44,16 +46,16 @@ internal sealed class InventoryFile
     /// <summary>Everything below this offset was flushed.</summary>
     public long FlushedEnd => Segments.Values.Select(static one => one.EndOffset).Append(Closed?.Active.EndOffset ?? 0).Max();
 
-    public static InventoryFile Read(LogState state)
+    public static InventoryFile Read(IDisk disk, string folder, IReadOnlyList<DiskEntry> listing, string id)
     {
-        var file = new InventoryFile();
+        var file = new InventoryFile { Scope = InventoryScope.Find(listing) };
         try
         {
-            string text = Encoding.ASCII.GetString(AtomicFile.Read(state.Directory.Disk, $"{state.Path}/{Name}") ?? []);
+            string text = Encoding.ASCII.GetString(AtomicFile.Read(disk, $"{folder}/{file.Scope.FileName}") ?? []);
             file.IsTorn = text.Length > 0 && text[^1] != '\n';
             foreach (string line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
             {
-                bool isIntact = line.Split(' ', 2) is [var sum, var rest] && sum == SumOf(state.Directory, rest);
+                bool isIntact = line.Split(' ', 2) is [var sum, var rest] && sum == SumOf(id, rest);
                 if (!isIntact) file.Epochs.OnLostLine();
                 if (!isIntact || !file.TryAdd(line.Split(' '))) file.NeedlessLines++;
             }
@@ -69,10 +71,12 @@ internal sealed class InventoryFile
     /// <summary>Returns true if the inventory of a folder was written for a topic.</summary>
     public static bool IsOfTopic(LogDirectory directory, string folder, Uuid topicId)
     {
-        if (directory.Disk.Find($"{folder}/{Name}") is not { IsDirectory: false }) return false;
+        if (!directory.Disk.DirectoryExists(folder)) return false;
+        string path = $"{folder}/{InventoryScope.Find(directory.Disk.List(folder, Name)).FileName}";
+        if (directory.Disk.Find(path) is not { IsDirectory: false }) return false;
         byte[] line = Encoding.ASCII.GetBytes(TopicLine(directory, topicId));
         Span<byte> first = stackalloc byte[line.Length];
-        using IDiskFile file = directory.Disk.Open($"{folder}/{Name}", DiskOpenMode.Read);
+        using IDiskFile file = directory.Disk.Open(path, DiskOpenMode.Read);
         return first[..file.ReadAt(0, first)].SequenceEqual(line);
     }
 
@@ -105,11 +109,11 @@ internal sealed class InventoryFile
     private static string Line(LogDirectory directory, string kind, params long[] numbers)
     {
         string text = $"{kind} {string.Join(' ', numbers.Select(static number => number.ToString(CultureInfo.InvariantCulture)))}";
-        return $"{SumOf(directory, text)} {text}\n";
+        return $"{SumOf(directory.InventoryId, text)} {text}\n";
     }
 
-    private static string SumOf(LogDirectory directory, string text) =>
-        Crc32C.Compute(Encoding.ASCII.GetBytes($"{directory.InventoryId} {text}")).ToString("x8", CultureInfo.InvariantCulture);
+    private static string SumOf(string? id, string text) =>
+        Crc32C.Compute(Encoding.ASCII.GetBytes($"{id} {text}")).ToString("x8", CultureInfo.InvariantCulture);
 
     private bool TryAdd(string[] fields)
     {
@@ -117,6 +121,10 @@ internal sealed class InventoryFile
         if (Array.Exists(numbers, static number => number is < 0 or > LogState.MaxOffset)) return false;
         switch (fields[1], numbers)
         {
+            case ("segment", [var baseOffset, ..]) when !Scope.Has(baseOffset):
+            case ("epoch", [_, var start, _]) when start >= Scope.EndOffset:
+            case ("closed", _) when Scope.EndOffset < long.MaxValue:
+                return false;
             case ("segment", [var first, var end, <= int.MaxValue and var size, var sum]):
                 Epochs.OnListed(end);
                 return Segments.TryAdd(first, new ListedSegment(first, end, (int)size, (uint)sum));

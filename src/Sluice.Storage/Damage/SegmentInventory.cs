@@ -17,8 +17,9 @@ internal sealed class SegmentInventory(LogState state)
 
     private (ListedSegment Active, uint EpochSum)? _closed;
     private (DamagedRange[] Ranges, long? ReplayFrom) _savedDamage = ([], null);
+    private InventoryScope _scope = InventoryScope.Whole;
     private long _epochsEnd; // the epochs that begin below it are listed
-    private bool _mustRewrite; // because the file lacks lines, or ends within one
+    private bool _mustRewrite; // because the file lacks lines, ends within one, or counts only in part
 
     /// <summary>Under the lock: true if <see cref="List"/> has something to do.</summary>
     public bool IsBehind => IsKept && (HasUnlistedEpoch || (LastFlushed is >= 0 and int last && IsUnlisted(state.Segments[last])));
@@ -32,12 +33,13 @@ internal sealed class SegmentInventory(LogState state)
 
     private string TopicLine => InventoryFile.TopicLine(state.Directory, state.TopicId);
 
-    private string Path => $"{state.Path}/{InventoryFile.Name}";
+    private string Path => $"{state.Path}/{_scope.FileName}";
 
     /// <summary>Goes on with the file that the start has read. <paramref name="fits"/> is false if the log differs from it.</summary>
     public void Continue(InventoryFile file, bool fits)
     {
         (_closed, _savedDamage) = (fits ? file.Closed : null, (file.Ranges, file.ReplayFrom));
+        (_scope, _mustRewrite) = (file.Scope, file.Scope != InventoryScope.Whole);
         bool hasAllEpochs = file.Epochs.Entries is [var first, ..] && file.Epochs.EndOffset <= state.RecoveryPoint
             && state.Epochs.EpochAt(first.StartOffset - 1) < 0;
         _epochsEnd = hasAllEpochs ? file.Epochs.EndOffset : 0;
@@ -45,7 +47,8 @@ internal sealed class SegmentInventory(LogState state)
         {
             // Lines that are only appended are not flushed, so a power cut would leave the new file with less than the old one had.
             if (IsKept) ListFlushed();
-            Rewrite();
+            if (fits) RewriteOrNarrow(0, state.Segments.Active.BaseOffset);
+            else Rewrite();
         }
 
         SaveDamage();
@@ -75,7 +78,7 @@ internal sealed class SegmentInventory(LogState state)
     /// <summary>Takes out some segments, before they are deleted or replaced.</summary>
     public void Release(int index, int count, bool cutsEnd = false)
     {
-        bool isChanged = cutsEnd && _closed is not null;
+        bool isChanged = cutsEnd && (_closed is not null || _mustRewrite);
         if (cutsEnd)
         {
             long end = Math.Min(_epochsEnd, index == 0 ? 0 : state.Segments[index].BaseOffset);
@@ -89,7 +92,9 @@ internal sealed class SegmentInventory(LogState state)
             state.Segments[i].Listed = null;
         }
 
-        if (isChanged) Rewrite();
+        if (!isChanged) return;
+        if (index == 0 && count < state.Segments.Count) RewriteOrNarrow(state.Segments[count].BaseOffset, long.MaxValue);
+        else RewriteOrNarrow(0, index == 0 ? 0 : state.Segments[index].BaseOffset);
     }
 
     /// <summary>Makes the damaged ranges durable, if they have changed.</summary>
@@ -100,12 +105,24 @@ internal sealed class SegmentInventory(LogState state)
     }
 
     /// <summary>Replaces the file durably, because it says something that is not true any more.</summary>
-    public void Rewrite()
+    public void Rewrite() => RewriteOrNarrow(0, 0);
+
+    /// <summary>On a full disk, the old file goes on counting between two offsets, and for the topic and the damaged ranges.</summary>
+    private void RewriteOrNarrow(long firstOffset, long endOffset)
     {
         if (TryWrite()) return;
+        string before = Path;
+        _scope = new InventoryScope(Math.Max(_scope.FirstOffset, firstOffset), Math.Min(_scope.EndOffset, endOffset));
+        try
+        {
+            if (before != Path && state.Directory.Disk.FileExists(before)) state.Directory.Disk.Rename(before, Path);
+        }
+        catch (DiskException failure) when (failure.IsLackOfSpace)
+        {
+            // Retention must go on, because nothing else makes room.
+            state.Directory.Disk.DeleteFile(before);
+        }
 
-        // Retention must go on, because nothing else makes room.
-        state.Directory.Disk.DeleteFile(Path);
         state.Directory.Disk.SyncDirectory(state.Path);
     }
 
@@ -132,8 +149,10 @@ internal sealed class SegmentInventory(LogState state)
         if (_savedDamage.ReplayFrom is { } offset) lines.Append(InventoryFile.ReplayLine(state, offset));
         try
         {
-            AtomicFile.Write(state.Directory.Disk, Path, Encoding.ASCII.GetBytes(lines.ToString()));
-            _mustRewrite = false;
+            AtomicFile.Write(state.Directory.Disk, $"{state.Path}/{InventoryFile.Name}", Encoding.ASCII.GetBytes(lines.ToString()));
+            string before = Path;
+            (_scope, _mustRewrite) = (InventoryScope.Whole, false);
+            if (before != Path) state.Directory.Disk.DeleteFile(before);
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {

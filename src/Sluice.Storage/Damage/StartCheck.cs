@@ -12,8 +12,9 @@ namespace Sluice.Storage.Damage;
 /// </summary>
 internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnlyList<DiskEntry> asLeft, long nowMs)
 {
-    private readonly InventoryFile _file =
-        state.Damage.IsTracked && state.Directory.InventoryId is not null ? InventoryFile.Read(state) : new();
+    private readonly InventoryFile _file = state.Damage.IsTracked && state.Directory.InventoryId is { } id
+        ? InventoryFile.Read(state.Directory.Disk, state.Path, asLeft, id)
+        : new();
 
     private readonly List<DamagedRange> _doubts = [];
 

@@ -1,4 +1,5 @@
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Segments;
 
@@ -19,6 +20,8 @@ internal static class LogLeftovers
         List<string> deleted = WithSuffix(listing, SegmentFiles.Deleted);
         deleted.RemoveAll(static name => name.EndsWith(".checkpoint" + SegmentFiles.Deleted, StringComparison.Ordinal));
         deleted.AddRange(WithSuffix(listing, AtomicFile.StageSuffix).Where(BelongsToLog));
+        InventoryScope current = InventoryScope.Find(listing);
+        deleted.AddRange(listing.Select(static entry => entry.Name).Where(name => InventoryScope.Of(name) is { } old && old != current));
         swaps.RemoveAll(static name => !SegmentFiles.TryParseOffset(name, out _));
         if (cleaned.Count + swaps.Count + deleted.Count == 0) return listing;
         UndoSwap(state, swaps, cleaned);

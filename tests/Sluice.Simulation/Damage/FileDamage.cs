@@ -4,6 +4,7 @@ using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Segments;
 
@@ -92,7 +93,7 @@ internal sealed class FileDamage(ClusterWorld world, Prng random, LossGuard guar
         string[] kinds = [.. files.Broker.Disk.List(files.Folder).Where(IsLasting).Select(static file => KindOf(file.Name)).Distinct()];
         if (kinds.Length == 0 || Any(kinds) is var kind && kind == SegmentFiles.Log) return;
         string name = AnyFile(files.Broker, files.Folder, file => KindOf(file.Name) == kind)!;
-        if (name == ReplicaFiles.Inventory && !Ledger.TryForget(files.Broker.Id)) return;
+        if (InventoryScope.Of(name) is not null && !Ledger.TryForget(files.Broker.Id)) return;
         var none = new SpoiltRange(files.Partition, files.Broker.Id, 0, 0);
         bool needsInventory = kind is LeaderEpochCheckpointFile.Name or SegmentFiles.TransactionIndex; // nothing else shows it wrong
         if (SegmentFiles.TryParse(name, SegmentFiles.TransactionIndex, out long baseOffset) && !files.IsAccountedFor(baseOffset)) return;

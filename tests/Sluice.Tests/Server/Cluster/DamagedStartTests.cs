@@ -145,4 +145,31 @@ public sealed class DamagedStartTests
         _cluster.WaitUntilSound();
         Assert.All(_cluster.Replicas, one => Assert.Equal(_cluster.Written[3..], one.Connect().ReadAll(Topic, from: 3)));
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_first_segment_is_missed_although_retention_or_a_truncation_had_no_room_for_the_inventory(bool isTruncated)
+    {
+        _cluster.Write(18);
+        SteppedMember harmed = _cluster.Replicas[1];
+        _cluster.Restart(harmed, static () => { });
+        _cluster.WaitUntilSound();
+        var log = Replica(harmed).Log!;
+
+        harmed.Disk.CapacityBytes = 0;
+        if (isTruncated) log.TruncateTo(12, _cluster.Nodes.NowMs);
+        Assert.True(log.Repair(static repair => repair.TryDrop(deletedTo: PerSegment, endOffset: 0)));
+        Assert.Equal(1, log.DeleteOldSegments(_cluster.Nodes.NowMs).Total);
+        harmed.Kill();
+        harmed.Disk.CapacityBytes = long.MaxValue;
+        DeleteSegment(harmed, PerSegment);
+        _cluster.Start(harmed);
+
+        _cluster.WaitFor(() => Replica(harmed).Log!.HighWatermark == 18);
+        _cluster.WaitUntilSound();
+        Assert.Equal(PerSegment, Replica(harmed).Log!.LogStartOffset);
+        Assert.Equal(Read(_cluster.Leader(), PerSegment), Read(harmed, PerSegment));
+        Assert.Single(harmed.Disk.List(Folder), static file => InventoryScope.Of(file.Name) is not null);
+    }
 }
