@@ -40,6 +40,12 @@ internal sealed class InventoryFile
     /// <summary>The lines that are damaged, of another id, or replaced by later ones.</summary>
     public int NeedlessLines { get; private set; }
 
+    /// <summary>True if a line is damaged, or of another id.</summary>
+    public bool HasLostLines { get; private set; }
+
+    /// <summary>False if the whole file is of another id.</summary>
+    public bool HasIntactLines { get; private set; }
+
     /// <summary>True if a line that is appended would be joined with a torn one.</summary>
     public bool IsTorn { get; private set; }
 
@@ -56,6 +62,8 @@ internal sealed class InventoryFile
             foreach (string line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
             {
                 bool isIntact = line.Split(' ', 2) is [var sum, var rest] && sum == SumOf(id, rest);
+                file.HasIntactLines |= isIntact;
+                file.HasLostLines |= !isIntact;
                 if (!isIntact) file.Epochs.OnLostLine();
                 if (!isIntact || !file.TryAdd(line.Split(' '))) file.NeedlessLines++;
             }

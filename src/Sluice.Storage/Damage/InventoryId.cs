@@ -22,17 +22,25 @@ public static class InventoryId
     public static void Establish(LogDirectory directory)
     {
         string path = $"{directory.Path}/{FileName}";
-        bool isSmall = directory.Disk.Find(path)?.Length < 2 * Title.Length;
-        string text = isSmall ? Encoding.ASCII.GetString(AtomicFile.Read(directory.Disk, path) ?? []) : "";
-        bool isOurs = text.StartsWith(Title, StringComparison.Ordinal) && Uuid.TryParse(text[Title.Length..].TrimEnd(), out _);
-        directory.InventoryId = isOurs ? text[Title.Length..].TrimEnd() : LogDirectoryIdentity.NewDirectoryId(directory.Random).ToString();
+        string? known = Read(directory.Disk, directory.Path);
+        directory.InventoryId = known ?? LogDirectoryIdentity.NewDirectoryId(directory.Random).ToString();
         try
         {
-            if (!isOurs) AtomicFile.Write(directory.Disk, path, Encoding.ASCII.GetBytes($"{Title}{directory.InventoryId}\n"));
+            if (known is null) AtomicFile.Write(directory.Disk, path, Encoding.ASCII.GetBytes($"{Title}{directory.InventoryId}\n"));
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {
             // The next start makes another id.
         }
+    }
+
+    /// <summary>Returns null if the log directory has none.</summary>
+    internal static string? Read(IDisk disk, string directory)
+    {
+        string path = $"{directory}/{FileName}";
+        bool isSmall = disk.Find(path)?.Length < 2 * Title.Length;
+        string text = isSmall ? Encoding.ASCII.GetString(AtomicFile.Read(disk, path) ?? []) : "";
+        bool isOurs = text.StartsWith(Title, StringComparison.Ordinal) && Uuid.TryParse(text[Title.Length..].TrimEnd(), out _);
+        return isOurs ? text[Title.Length..].TrimEnd() : null;
     }
 }

@@ -43,12 +43,18 @@ internal sealed class SegmentInventory(LogState state)
         bool hasAllEpochs = file.Epochs.Entries is [var first, ..] && file.Epochs.EndOffset <= state.RecoveryPoint
             && state.Epochs.EpochAt(first.StartOffset - 1) < 0;
         _epochsEnd = hasAllEpochs ? file.Epochs.EndOffset : 0;
-        if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || file.IsTorn || file.NeedlessLines > MaxNeedlessLines)
+        bool isDamaged = file.IsTorn || (file.HasLostLines && file.HasIntactLines);
+        if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || isDamaged || file.NeedlessLines > MaxNeedlessLines)
         {
             // Lines that are only appended are not flushed, so a power cut would leave the new file with less than the old one had.
             if (IsKept) ListFlushed();
             if (fits) RewriteOrNarrow(0, state.Segments.Active.BaseOffset);
             else Rewrite();
+        }
+        else if (file.HasLostLines)
+        {
+            // The topic must be in the first line. Another id concerns all logs of the directory, which are too many for a flush each.
+            state.Directory.Disk.DeleteFile(Path);
         }
 
         SaveDamage();

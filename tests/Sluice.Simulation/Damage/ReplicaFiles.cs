@@ -1,7 +1,7 @@
-using System.Text;
 using Sluice.Protocol.Records;
 using Sluice.Stepped;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Simulation.Damage;
@@ -9,8 +9,6 @@ namespace Sluice.Simulation.Damage;
 /// <summary>The folder of a replica, as somebody sees it who looks at the disk.</summary>
 internal sealed record ReplicaFiles(SteppedMember Broker, string Directory, TopicPartition Partition)
 {
-    public const string Inventory = "segment-inventory";
-
     public string Folder => $"{Directory}/{Partition}";
 
     private bool WasClosed => Broker.Process is null && new CleanShutdownFile(Broker.Disk, Directory).Exists;
@@ -51,6 +49,6 @@ internal sealed record ReplicaFiles(SteppedMember Broker, string Directory, Topi
     private long? NextBase(long baseOffset) => Broker.Disk.List(Folder).Min(file =>
         SegmentFiles.TryParse(file.Name, SegmentFiles.Log, out long offset) && offset > baseOffset ? offset : (long?)null);
 
-    private bool IsListed(long baseOffset) => Encoding.ASCII.GetString(AtomicFile.Read(Broker.Disk, $"{Folder}/{Inventory}") ?? [])
-        .Contains($" segment {baseOffset} ", StringComparison.Ordinal);
+    private bool IsListed(long baseOffset) => InventoryId.Read(Broker.Disk, Directory) is { } id
+        && InventoryFile.Read(Broker.Disk, Folder, Broker.Disk.List(Folder), id).Segments.ContainsKey(baseOffset);
 }

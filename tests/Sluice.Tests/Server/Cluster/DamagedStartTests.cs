@@ -172,4 +172,18 @@ public sealed class DamagedStartTests
         Assert.Equal(Read(_cluster.Leader(), PerSegment), Read(harmed, PerSegment));
         Assert.Single(harmed.Disk.List(Folder), static file => InventoryScope.Of(file.Name) is not null);
     }
+
+    [Theory]
+    [InlineData($"{Folder}/{InventoryFile.Name}")]
+    [InlineData($"/data/{InventoryId.FileName}")]
+    public void An_inventory_names_its_topic_again_after_its_first_line_or_its_id_was_damaged(string path)
+    {
+        _cluster.Write(8);
+        SteppedMember harmed = _cluster.Replicas[1];
+
+        _cluster.Restart(harmed, () => harmed.Disk.FlipBit(path, 0, 0));
+
+        _cluster.WaitUntilSound();
+        Assert.True(InventoryFile.IsOfTopic(Replica(harmed).Log!.Directory, Folder, Replica(harmed).TopicId));
+    }
 }
