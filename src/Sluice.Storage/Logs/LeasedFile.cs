@@ -59,6 +59,14 @@ internal sealed class LeasedFile : IDisposable
     /// <summary>Notes the new path after the file or its directory was renamed.</summary>
     public void RenamedTo(string path) => _path = path;
 
+    /// <summary>Lets the next user open the file by its name, which may belong to another file by now.</summary>
+    public void Reopen()
+    {
+        FileLease? open;
+        lock (_opening) open = Interlocked.Exchange(ref _open, null);
+        open?.Retire();
+    }
+
     /// <summary>Allows no new users, and closes the file after the last one. The caller deletes it.</summary>
     public void MarkDeleted() => Finish();
 

@@ -37,7 +37,13 @@ internal static class LogRoll
     {
         LogSegment active = state.Segments.Active;
         long newBase = Math.Max(baseOffset, state.LogEndOffset);
-        if (active.SizeBytes == 0 && active.BaseOffset == newBase) return;
+        if (active.SizeBytes == 0 && active.BaseOffset == newBase)
+        {
+            // An empty segment is not replaced by a repair. If its file was deleted, records would go on into the one that is still open.
+            if (active.Health != SegmentHealth.Sound) active.Log.Reopen();
+            return;
+        }
+
         LogRepair.SuspectIfShort(state, active);
         active.MaxTimestamp(); // read from the disk now if need be, not under the lock
         bool isFlushed;

@@ -186,4 +186,19 @@ public sealed class DamagedStartTests
         _cluster.WaitUntilSound();
         Assert.True(InventoryFile.IsOfTopic(Replica(harmed).Log!.Directory, Folder, Replica(harmed).TopicId));
     }
+
+    [Fact]
+    public void Records_do_not_go_into_a_deleted_file_that_a_truncation_has_emptied()
+    {
+        _cluster.Write(3);
+        SteppedMember harmed = _cluster.Replicas[1];
+        var log = Replica(harmed).Log!;
+
+        harmed.Disk.DeleteFile(PathOf(0));
+        log.TruncateTo(0, _cluster.Nodes.NowMs);
+        using (SegmentCheck survey = log.Repair(repair => repair.BeginSurvey(_cluster.Nodes.NowMs))!) survey.Step(int.MaxValue);
+
+        _cluster.WaitFor(() => log.LogEndOffset == 3);
+        Assert.Equal(Read(_cluster.Leader(), 0), Read(harmed, 0));
+    }
 }
