@@ -60,6 +60,7 @@ internal static class LogTruncation
         // Even when nothing was cut, the leader may contradict an epoch that begins at the very end.
         using (state.Lock.EnterScope()) state.Epochs.TruncateFromEnd(Math.Min(offset, state.LogEndOffset + 1));
         state.SaveEpochs();
+        state.Inventory.List(); // the epochs that are left in the segment, which may not be flushed again for long
         if (!endsInDamage) return;
         state.Inventory.SaveDamage();
         LogRoll.Roll(state, offset, nowMs); // so that no append hides the gap

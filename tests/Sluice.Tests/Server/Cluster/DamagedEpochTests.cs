@@ -305,4 +305,20 @@ public sealed class DamagedEpochTests
         cluster.WaitUntilSound();
         AssertEqual(cluster);
     }
+
+    [Fact]
+    public void A_truncation_leaves_the_epochs_before_it_in_the_inventory()
+    {
+        DamagedCluster cluster = WriteInTwoEpochs();
+        SteppedMember harmed = cluster.Replicas.First(one => one != cluster.Leader());
+        cluster.Restart(harmed, static () => { });
+        cluster.WaitUntilSound();
+
+        Replica(harmed).Log!.TruncateTo(9, cluster.Nodes.NowMs);
+        harmed.Kill();
+        Replace(harmed, Epochs, " 7\n", " 6\n");
+        cluster.Start(harmed);
+
+        Assert.Equal(0, Replica(harmed).Log!.EpochAt(6));
+    }
 }
