@@ -138,7 +138,11 @@ internal static class FetchReader
 
         private void ReadRecords(PartitionLog log, long upper)
         {
-            if (!_parameters.IsConsumer && Target.Loaded is null) log.DoubtEpochBorder(Target.FetchOffset, maxBytes);
+            if (!_parameters.IsConsumer && Target.Loaded is null)
+            {
+                log.DoubtEpochBorder(Target.FetchOffset, maxBytes);
+                log.DoubtCompactedOffsets(Target.FetchOffset, maxBytes);
+            }
             LogRead read = log.ReadCached(Target.FetchOffset, maxBytes, wholeFirstBatch, upper, nowMs, Target.Loaded, _parameters.IsRepair);
             if (read.Error != ErrorCode.None)
             {

@@ -92,8 +92,10 @@ internal sealed class InventoryFile
         Line(directory, "topic", Crc32C.Compute(Encoding.ASCII.GetBytes($"{topicId}")));
 
     public static string LineOf(LogState state, ListedSegment one) =>
-        Line(state.Directory, "segment", one.BaseOffset, one.EndOffset, one.SizeBytes, one.AbortedSum)
-        + (one.OffsetSum is { } sum ? Line(state.Directory, "offsets", one.BaseOffset, one.SizeBytes, sum) : "");
+        Line(state.Directory, "segment", one.BaseOffset, one.EndOffset, one.SizeBytes, one.AbortedSum) + OffsetsLine(state, one);
+
+    public static string OffsetsLine(LogState state, ListedSegment one) =>
+        one.OffsetSum is { } sum ? Line(state.Directory, "offsets", one.BaseOffset, one.SizeBytes, sum) : "";
 
     public static string LineOf(LogState state, (ListedSegment Active, uint EpochSum) closed) => Line(
         state.Directory, "closed", closed.Active.BaseOffset, closed.Active.EndOffset, closed.Active.SizeBytes, closed.Active.AbortedSum,

@@ -18,6 +18,9 @@ internal sealed class LogDamage(LogState state)
     /// <summary>Ascending, and within the local part of the log. May be read without the lock.</summary>
     public DamagedRange[] Ranges => _ranges;
 
+    /// <summary>The parts of the ranges in which records may have wrong offsets: see <see cref="SoundBatches.IsShifted"/>.</summary>
+    public DamagedRange[] Shifted { get; private set; } = [];
+
     /// <summary>What is known about producers and transactions from this offset on was derived from damaged batches. Or null.</summary>
     public long? ReplayFrom { get; private set; }
 
@@ -96,6 +99,8 @@ internal sealed class LogDamage(LogState state)
         segment.Sound.Replace([.. found.EarlierRuns, found.Run], surveyed.SizeBytes, surveyed.EndOffset);
         segment.Faults = [.. found.Faults];
         segment.Health = isSound && !segment.HasWrongAborted ? SegmentHealth.Sound : SegmentHealth.Faulty;
+        Shifted = Shifted.Without(surveyed.BaseOffset, surveyed.EndOffset);
+        if (found.IsShifted) Shifted = Shifted.With(new DamagedRange(surveyed.BaseOffset, surveyed.EndOffset, IsCertain: false));
 
         // Certain damage that the survey has not found is gone, for example because somebody has put a file back.
         DamagedRange[] doubts = Array.FindAll(_ranges.Within(surveyed.BaseOffset, surveyed.EndOffset), static range => !range.IsCertain);
@@ -103,8 +108,11 @@ internal sealed class LogDamage(LogState state)
             .Aggregate(_ranges.Without(surveyed.BaseOffset, surveyed.EndOffset), DamagedRanges.With));
     }
 
-    public void OnRebuilt(long firstOffset, long endOffset, bool keepsDoubts) =>
+    public void OnRebuilt(long firstOffset, long endOffset, bool keepsDoubts)
+    {
+        Shifted = Shifted.Without(firstOffset, endOffset);
         Set(_ranges.Without(firstOffset, endOffset).With(new DamagedRange(firstOffset, keepsDoubts ? endOffset : 0, IsCertain: false)));
+    }
 
     /// <summary>Forgets the ranges that the log does not have any more.</summary>
     public void Trim()
@@ -128,7 +136,7 @@ internal sealed class LogDamage(LogState state)
             break;
         }
 
-        return ErrorCode.None;
+        return IsBeyondRepair && !MayComeBack ? ErrorCode.None : LimitToUnshifted(offset, ref upperOffset);
     }
 
     /// <summary>
@@ -139,9 +147,26 @@ internal sealed class LogDamage(LogState state)
         segment.Health == SegmentHealth.Faulty && Array.Exists(segment.Faults, static fault => fault.IsCertain)
         && Array.Exists(_ranges, range => range.FirstOffset < offset && offset < range.EndOffset && range.EndOffset <= nextOffset);
 
+    /// <summary>
+    /// Nobody gets offsets that may be wrong while a better copy may turn up, because no check would find them in a copy. Replicas that
+    /// wait for each other refuse when their patience ends. Then all have answered, and they serve what they have.
+    /// </summary>
+    private ErrorCode LimitToUnshifted(long offset, ref long upperOffset)
+    {
+        foreach (DamagedRange range in Shifted)
+        {
+            if (range.EndOffset <= offset) continue;
+            if (range.FirstOffset <= offset) return IsBeyondRepair ? ErrorCode.CorruptMessage : ErrorCode.KafkaStorageError;
+            upperOffset = Math.Min(upperOffset, range.FirstOffset);
+        }
+
+        return ErrorCode.None;
+    }
+
     private void Set(DamagedRange[] ranges)
     {
         _ranges = ranges.Within(state.LocalStartOffset, state.LogEndOffset);
+        Shifted = Shifted.Within(state.LocalStartOffset, state.LogEndOffset);
         if (_ranges.Length == 0) IsBeyondRepair = false;
     }
 }

@@ -17,6 +17,7 @@ public sealed class SegmentCheck : IDisposable
     private FileLease? _file;
     private SoundBatches? _batches;
     private IndexCheck? _indexes;
+    private uint _offsetSum;
 
     internal SegmentCheck(SegmentView segment, bool isSurvey, Func<FileLease, IFileSource>? readThrough = null) =>
         (_segment, _isSurvey, _readThrough) = (segment, isSurvey, readThrough);
@@ -38,6 +39,7 @@ public sealed class SegmentCheck : IDisposable
             while (batches.MoveNext() && (_isSurvey || batches.Faults.Count == 0))
             {
                 _indexes?.Add(batches.Current);
+                _offsetSum += (uint)batches.Current.LastOffset;
                 BytesRead = batches.Current.End;
                 if (BytesRead >= end && BytesRead < _segment.SizeBytes) return false;
             }
@@ -75,6 +77,9 @@ public sealed class SegmentCheck : IDisposable
         bool isSound = isThere && batches.Faults.Count == 0 && _indexes?.HasPassed != false;
         using var held = _segment.State.Lock.EnterScope();
         if (!_segment.IsCurrent) return;
+
+        // An inventory that was made again has no sums, because a start doesn't read the segments.
+        if (isSound && _segment.Segment.Listed?.SizeBytes == _segment.SizeBytes) _segment.Segment.OffsetSum ??= _offsetSum;
         if (_isSurvey) _segment.State.Damage.OnSurveyed(_segment, batches, isSound);
         else if (!isSound && _segment.Segment.Health == SegmentHealth.Sound) _segment.State.Damage.Suspect(_segment.Segment);
         else if (_segment.Segment.Health == SegmentHealth.Sound) _segment.Segment.Sound.Add(batches.Run);

@@ -184,12 +184,22 @@ internal sealed class SegmentInventory(LogState state)
         for (int i = 0; i <= last; i++)
         {
             LogSegment segment = state.Segments[i];
+            if (segment.Listed is { OffsetSum: null } && state.Settings.IsCompact) AddLearntSum(lines, segment);
             if (!IsUnlisted(segment)) continue;
             segment.Listed = Describe(i);
             lines.Append(InventoryFile.LineOf(state, segment.Listed.Value));
         }
 
         return lines.ToString();
+    }
+
+    /// <summary>Lists the sum of offsets that a <see cref="SegmentCheck"/> has found since the segment was listed.</summary>
+    private void AddLearntSum(StringBuilder lines, LogSegment segment)
+    {
+        using var held = state.Lock.EnterScope();
+        if (segment.Listed is not { } listed || listed.SizeBytes != segment.SizeBytes) return;
+        segment.Listed = listed with { OffsetSum = segment.OffsetSum };
+        lines.Append(InventoryFile.OffsetsLine(state, segment.Listed.Value));
     }
 
     /// <summary>Under the lock: lists the epochs that begin between two offsets.</summary>

@@ -21,6 +21,7 @@ public sealed class SegmentRebuild : IDisposable
     private readonly SegmentView _old;
     private readonly DamagedRange[] _ranges;
     private readonly DamagedRange[] _faults;
+    private readonly DamagedRange[] _shifted;
     private readonly LostMarkers _lostMarkers;
     private readonly List<(EpochEntry Entry, long EndOffset)> _otherEpochs = []; // where fetched batches contradict the log's epochs
     private readonly bool _isCompacted;
@@ -39,6 +40,7 @@ public sealed class SegmentRebuild : IDisposable
         {
             _old = new SegmentView(state, index);
             (_ranges, _faults) = (state.Damage.Ranges.Within(_old.BaseOffset, EndOffset), _old.Segment.Faults);
+            _shifted = state.Damage.Shifted;
             _isCompacted = state.Settings.IsCompact || state.CleanerOffset > _old.BaseOffset;
         }
 
@@ -53,6 +55,9 @@ public sealed class SegmentRebuild : IDisposable
 
     /// <summary>The offsets that are needed next, after <see cref="RebuildStep.NeedsRecords"/>.</summary>
     public DamagedRange Wanted { get; private set; }
+
+    /// <summary>True if the own records among the wanted ones may have wrong offsets, which the new segment would hide for good.</summary>
+    public bool MayBeShifted => _shifted.Within(Wanted.FirstOffset, Wanted.EndOffset).Length > 0;
 
     /// <summary>The offsets that were given up, here or by the replica that was asked for them.</summary>
     public List<DamagedRange> Lost { get; } = [];

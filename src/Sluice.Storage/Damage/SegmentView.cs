@@ -17,7 +17,8 @@ internal sealed class SegmentView
         (SizeBytes, EndOffset) = (Segment.SizeBytes, state.Segments.EndOffset(index, logEnd ?? state.LogEndOffset));
         (IsSealed, MustReachEnd) = (index < state.Segments.Count - 1, Segment.MustReachEnd);
         HasLostBytes = SizeBytes < Segment.Listed?.SizeBytes;
-        OffsetSum = Segment.Listed is { } listed && listed.SizeBytes == SizeBytes ? listed.OffsetSum : null;
+        if (Segment.Listed is { } listed && listed.SizeBytes == SizeBytes)
+            OffsetSum = listed.OffsetSum ?? (state.Settings.IsCompact ? Segment.OffsetSum : null);
         ReadOnlySpan<EpochEntry> epochs = state.Epochs.Entries;
         while (epochs.Length > 1 && epochs[1].StartOffset <= BaseOffset) epochs = epochs[1..];
         while (epochs.Length > 1 && epochs[^1].StartOffset >= EndOffset) epochs = epochs[..^1];

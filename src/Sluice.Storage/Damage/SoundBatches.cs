@@ -66,6 +66,9 @@ internal sealed class SoundBatches : IDisposable
     /// <summary>The offsets around each batch that lies beside a fault and adjoins no sound batch. Nothing confirms its own.</summary>
     public List<DamagedRange> Doubts { get; } = [];
 
+    /// <summary>At the end: true if the sum of the offsets is wrong, so that a batch has moved within a gap.</summary>
+    public bool IsShifted => _isAtEnd && _sumLeft > 0 && !HasSkipped;
+
     /// <summary>True if the leader epoch of the current batch is wrong. It is a fault that is not certain, and in no run.</summary>
     public bool HasWrongEpoch { get; private set; }
 
@@ -104,7 +107,7 @@ internal sealed class SoundBatches : IDisposable
         EndLoose(_segment.EndOffset, _isInFault || isShort || _isLooseBehindFault);
         if (_isInFault || isShort) AddFault(_segment.SizeBytes, _segment.EndOffset, isCertain: true);
         else Run = Run with { EndOffset = _segment.EndOffset };
-        if (_sumLeft > 0 && !HasSkipped) Faults.Add(new DamagedRange(_segment.BaseOffset, _segment.EndOffset, IsCertain: false));
+        if (IsShifted) Faults.Add(new DamagedRange(_segment.BaseOffset, _segment.EndOffset, IsCertain: false));
         return false;
     }
 

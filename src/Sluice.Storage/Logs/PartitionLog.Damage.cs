@@ -64,6 +64,17 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="EpochBorders.Doubt"/>
     public void DoubtEpochBorder(long offset, int maxBytes) => EpochBorders.Doubt(_state, offset, maxBytes);
 
+    /// <summary>
+    /// Under the lock: lets the next read from an offset check a compacted segment anew, if that has at most so many bytes. A follower
+    /// can't see that a batch has moved within a gap.
+    /// </summary>
+    public void DoubtCompactedOffsets(long offset, int maxBytes)
+    {
+        if (offset >= _state.CleanerOffset || _state.Segments.FloorIndex(offset) is not (>= 0 and int index)) return;
+        if (_state.Segments[index] is { Health: SegmentHealth.Sound, Listed.OffsetSum: not null } segment && segment.SizeBytes <= maxBytes)
+            segment.Sound.Forget(segment.SizeBytes, _state.Segments.EndOffset(index, _state.LogEndOffset));
+    }
+
     /// <inheritdoc cref="EpochBorders.FindEndBefore"/>
     public EpochEnd? FindEndBeforeEpoch(int epoch, long offset, long nowMs) => EpochBorders.FindEndBefore(_state, epoch, offset, nowMs);
 

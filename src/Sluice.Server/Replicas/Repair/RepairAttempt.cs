@@ -139,6 +139,7 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
     private void OnNotSupplied(SegmentRebuild rebuild, Answers answers)
     {
         bool isAccepted = context.AcceptsLoss && answers.Undecided.Count == 0;
+        bool mayKeepOwn = !rebuild.Wanted.IsCertain && (answers.AreComplete || !rebuild.MayBeShifted);
         if (!answers.AreComplete && !isAccepted && context.Lane.Now < context.PatienceEnd)
         {
             RebuildFrom(rebuild.EndOffset);
@@ -147,7 +148,7 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         {
             Continue(rebuild);
         }
-        else if (!rebuild.Wanted.IsCertain || context.AcceptsLoss)
+        else if (mayKeepOwn || context.AcceptsLoss)
         {
             rebuild.GiveUp(answers.NextChance);
             Later(() => Continue(rebuild));

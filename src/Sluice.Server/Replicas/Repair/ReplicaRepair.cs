@@ -123,6 +123,7 @@ internal sealed class ReplicaRepair(RepairContext context, Action<ReplicaRepair>
         string reason = answers.AreComplete ? "no other replica has them"
             : $"no other replica has them, except perhaps on broker {string.Join(" or ", answers.Absent.Concat(answers.Undecided))}";
         string ranges = string.Join(", ", context.Log.Damage.Where(static range => range.IsCertain));
+        if (ranges.Length == 0) ranges = string.Join(", ", context.Log.Damage);
         context.Services.Log.BeyondRepair(ranges, Partition.Name, reason, context.Log.Path, Partition.Name.Topic, Partition.Name.Partition);
     }
 

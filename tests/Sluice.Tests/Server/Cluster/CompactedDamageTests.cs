@@ -107,6 +107,83 @@ public sealed class CompactedDamageTests
         Assert.Equal(cluster.Leader().Connect().ReadAll(Topic), harmed.Connect().ReadAll(Topic));
     }
 
+    [Fact]
+    public void A_repair_does_not_copy_an_offset_that_has_changed_within_a_gap()
+    {
+        DamagedCluster cluster = Compact(replicas: 3);
+        SteppedMember harmed = cluster.Replicas[0], misleading = cluster.Replicas[1], good = cluster.Replicas[2];
+        byte[] sound = Read(good, 0);
+        cluster.Restart(misleading, static () => { });
+        cluster.WaitUntilSound();
+        cluster.Stop(good);
+        Flip(misleading, 0, position: 7);
+        Flip(harmed, 0);
+
+        Scrub(misleading);
+        Scrub(harmed);
+        cluster.Pass(2_000);
+
+        Assert.Contains(new DamagedRange(0, 3, IsCertain: true), Replica(harmed).Log!.Damage);
+        cluster.Start(good);
+        cluster.WaitUntilSound();
+        Assert.All(cluster.Replicas, one => Assert.Equal(sound, Read(one, 0)));
+    }
+
+    [Fact]
+    public void A_wrong_offset_is_repaired_however_long_the_good_copy_is_away()
+    {
+        DamagedCluster cluster = Compact(replicas: 2);
+        SteppedMember good = cluster.Replicas[0], harmed = cluster.Replicas[1];
+        byte[] sound = Read(harmed, 0);
+        cluster.Restart(harmed, static () => { });
+        cluster.WaitUntilSound();
+        cluster.Stop(good);
+        Flip(harmed, 0, position: 7);
+
+        Scrub(harmed);
+        cluster.WaitFor(() => Replica(harmed).IsBeyondRepair);
+
+        Assert.Empty(Batches.Read(harmed.Connect().Fetch(Topic, 0, 0).Records));
+        cluster.Start(good);
+        cluster.WaitUntilSound();
+        Assert.Equal(sound, Read(harmed, 0));
+    }
+
+    [Fact]
+    public void A_follower_does_not_copy_an_offset_that_has_changed_since_its_leader_checked_it()
+    {
+        DamagedCluster cluster = Compact(replicas: 3);
+        SteppedMember leader = cluster.Leader(), copied = cluster.Replicas[2];
+        byte[] sound = Read(leader, 0);
+        Scrub(leader);
+        Flip(leader, 0, position: 7);
+
+        cluster.Restart(copied, () => copied.Disk.DeleteDirectory(Folder));
+
+        cluster.WaitUntilSound();
+        Assert.Equal(sound, Read(copied, 0));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_scrub_learns_the_offsets_that_a_lost_inventory_has_confirmed(bool isRestarted)
+    {
+        DamagedCluster cluster = Compact(replicas: 3);
+        SteppedMember harmed = cluster.Replicas[1];
+        byte[] sound = Read(harmed, 0);
+        cluster.Restart(harmed, () => harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}"));
+        cluster.WaitUntilSound();
+        Scrub(harmed);
+        if (isRestarted) cluster.Restart(harmed, static () => { });
+
+        Flip(harmed, 0, position: 7);
+        Scrub(harmed);
+
+        cluster.WaitUntilSound();
+        Assert.Equal(sound, Read(harmed, 0));
+    }
+
     private static void Scrub(SteppedMember member)
     {
         using SegmentCheck check = Replica(member).Log!.BeginCheck(0)!;
