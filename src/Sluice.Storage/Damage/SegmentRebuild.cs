@@ -144,6 +144,7 @@ public sealed class SegmentRebuild : IDisposable
             foreach (var (entry, endOffset) in _otherEpochs) EpochReplay.Correct(state, entry, endOffset);
             bool hasOtherOffsets = (_old.Segment.Listed?.OffsetSum ?? _old.Segment.OffsetSum) is { } sum && sum != files.Segment.OffsetSum;
             DoubtCompaction(isSame: !hasOtherOffsets && files.Segment.SizeBytes == (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes));
+            KeepReplaysFromDeleted();
             if (!ProducerSnapshots.IsValid(state, _doneTo)) ProducerSnapshots.Write(state, _doneTo, _producers);
             if (_doneTo < EndOffset) LogRepair.SplitAt(state, _doneTo, nowMs);
             SegmentSwap.TryReplace(state, [_old.Segment], files);
@@ -193,6 +194,18 @@ public sealed class SegmentRebuild : IDisposable
             state.Damage.DoubtProducers(state.LogStartOffset); // what is computed from the mixed records must not stay
         }
 
+        state.Inventory.SaveDamage();
+    }
+
+    /// <summary>Deleted batches are not repaired. A replay over them could miss a marker, and its transaction would never end.</summary>
+    private void KeepReplaysFromDeleted()
+    {
+        LogState state = _old.State;
+        if (!Array.Exists(_faults, fault => fault.IsCertain && fault.FirstOffset < state.LogStartOffset)) return;
+        foreach (long offset in ProducerSnapshots.List(state).Where(offset => offset < state.LogStartOffset))
+            ProducerSnapshots.Delete(state, offset);
+        if (ProducerSnapshots.IsValid(state, _doneTo)) return;
+        using (state.Lock.EnterScope()) state.Damage.DoubtProducers(_old.BaseOffset);
         state.Inventory.SaveDamage();
     }
 
@@ -246,9 +259,12 @@ public sealed class SegmentRebuild : IDisposable
         yield return RebuildStep.Replace;
     }
 
-    /// <summary>False for an own batch that reaches into fetched ones. Its offset is damaged.</summary>
-    private bool Stays(in BatchEntry own, long fetchedFrom) =>
-        own.BaseOffset >= _doneTo && (_answer is null || own.LastOffset < fetchedFrom);
+    /// <summary>
+    /// False for an own batch that reaches from deleted offsets into fetched ones. Elsewhere, either may have the wrong offset. So both
+    /// stay, and the next check has them fetched.
+    /// </summary>
+    private bool Stays(in BatchEntry own, long fetchedFrom) => own.BaseOffset >= _doneTo
+        && (_answer is null || own.LastOffset < fetchedFrom || own.BaseOffset >= _old.State.LogStartOffset);
 
     private void AppendOwn(SoundBatches own)
     {

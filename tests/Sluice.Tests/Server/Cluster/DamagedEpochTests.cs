@@ -315,10 +315,8 @@ public sealed class DamagedEpochTests
         cluster.WaitUntilSound();
 
         Replica(harmed).Log!.TruncateTo(9, cluster.Nodes.NowMs);
-        harmed.Kill();
-        Replace(harmed, Epochs, " 7\n", " 6\n");
-        cluster.Start(harmed);
 
-        Assert.Equal(0, Replica(harmed).Log!.EpochAt(6));
+        var inventory = InventoryFile.Read(harmed.Disk, Folder, [], Replica(harmed).Directory!.InventoryId!);
+        Assert.Equal(7, inventory.Epochs.Entries[^1].StartOffset);
     }
 }

@@ -198,7 +198,7 @@ public sealed class DamagedStartTests
         log.TruncateTo(0, _cluster.Nodes.NowMs);
         using (SegmentCheck survey = log.Repair(repair => repair.BeginSurvey(_cluster.Nodes.NowMs))!) survey.Step(int.MaxValue);
 
-        _cluster.WaitFor(() => log.LogEndOffset == 3);
+        _cluster.Write(1);
         Assert.Equal(Read(_cluster.Leader(), 0), Read(harmed, 0));
     }
 }

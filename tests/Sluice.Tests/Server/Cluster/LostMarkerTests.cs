@@ -83,6 +83,25 @@ public sealed class LostMarkerTests
         Assert.Equal(1, _cluster.CountLines("begin at offsets 0 of t-0 may have lost their results"));
     }
 
+    [Fact]
+    public void A_transaction_does_not_open_again_because_its_deleted_marker_was_not_repaired()
+    {
+        _cluster.Write(PerSegment);
+        _cluster.Roll();
+        End(Begin("p", "committed"), isCommit: true);
+        Assert.Equal(0, _cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
+        Assert.Equal(0, _cluster.Leader().Connect().DeleteRecords(Topic, 0, 7).ErrorCode);
+        SteppedMember harmed = _cluster.Replicas[1];
+        Flip(harmed, 6);
+        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(7)!) check.Step(int.MaxValue);
+        _cluster.WaitUntilSound();
+
+        _cluster.Restart(harmed, () => harmed.Disk.DeleteFile(PathOf(8, ".snapshot")));
+
+        _cluster.WaitUntilSound();
+        Assert.Equal(8, Replica(harmed).Log!.LastStableOffset);
+    }
+
     private TransactionRequests Begin(string id, string value)
     {
         TransactionRequests producer = Coordinator.InitTransactions(id);
