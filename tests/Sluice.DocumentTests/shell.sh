@@ -90,6 +90,7 @@ sluice() {
 use_program() {
   _program=$1/app.dll
   ln -s "$BUILT"/*.dll "$BUILT/runtimes" "$1"
+  [[ -z $SLUICE_TEST_PROGRAM_FOLDER ]] || ln -sf "$SLUICE_TEST_PROGRAM_FOLDER"/Sluice.*.dll "$1"
   for _name in deps runtimeconfig; do cp "$BUILT/Sluice.DocumentTests.$_name.json" "$1/app.$_name.json"; done
 }
 

@@ -13,7 +13,7 @@ internal sealed class Site : IAsyncDisposable
         string[] database = postgres is null ? [] : ["--postgres", postgres.ConnectionString];
         Postgres = postgres;
         Broker = new Child(
-            Path.Combine(AppContext.BaseDirectory, "sluice"), " ready in ",
+            SluiceProgram.Path, " ready in ",
             "up", "--until-eof", "--data", _data["sluice"], "--port", $"{port}", "--log-level", "WARN",
             "--override", "group.consumer.session.timeout.ms=3000", "--override", "group.consumer.min.session.timeout.ms=3000",
             "--override", "group.consumer.heartbeat.interval.ms=500", "--override", "group.consumer.min.heartbeat.interval.ms=500");
