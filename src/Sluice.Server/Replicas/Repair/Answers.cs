@@ -25,8 +25,8 @@ internal sealed class Answers(long offset)
     public long? DeletedTo =>
         AreComplete && _refusals.Count > 0 && _refusals.Min(static one => one.LogStartOffset) is var start && start > offset ? start : null;
 
-    /// <summary>The same if some have deleted them, and the others are damaged there. Retention doesn't come to all at once.</summary>
-    public long? ExpiredTo => AreComplete && _refusals.Count > 0 && _refusals.TrueForAll(static one => one.ErrorCode != 0)
+    /// <summary>The same if some have deleted them, and the others lack them. Retention doesn't come to all at once.</summary>
+    public long? ExpiredTo => AreComplete && _refusals.Count > 0 && Records.All(static records => records.Length == 0)
         && Math.Min(_refusals.Max(static one => one.LogStartOffset), NextChance) is var start && start > offset ? start : null;
 
     /// <summary>The next offset that one of them may have.</summary>
