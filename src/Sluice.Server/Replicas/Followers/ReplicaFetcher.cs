@@ -85,14 +85,25 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     public void Begin(FollowedPartition followed)
     {
         followed.IsBusy = true;
+        if (!followed.Partition.HasWriter)
+        {
+            Join(followed);
+            return;
+        }
+
+        // An append of the last epoch may still be under way. The leader must hear where it ends, or would never have it removed.
+        _session.OnLeft(followed);
+        _awaited.Add(followed);
+        followed.Partition.RunAsWriter(lane, static (_, _) => true, _ => Join(followed));
+    }
+
+    private void Join(FollowedPartition followed)
+    {
         _pendingWrites++;
 
         // Producers can't wait until a long fetch for other partitions ends. The leader serves one fetch of a connection at a time.
         if (_isFetching && _session.HasLongWait && _connection is { } busy) Connect(busy.Host, busy.Port);
-
-        // An append of the last epoch may still be under way. The leader must hear where it ends, or would never have it removed.
-        if (followed.Partition.HasWriter) followed.Partition.RunAsWriter(lane, static (_, _) => true, _ => FetchWhenFlushed(followed));
-        else FetchWhenFlushed(followed);
+        FetchWhenFlushed(followed);
     }
 
     /// <summary>Ends for good, and calls back for each partition as soon as nothing that was begun here can change its log.</summary>
