@@ -18,8 +18,12 @@ internal sealed class RebuiltSegment(SegmentView old, long baseOffset, ProducerS
     /// <summary>The offset behind the last batch.</summary>
     public long NextOffset { get; private set; } = baseOffset;
 
+    /// <summary>True if two batches share offsets, so that one of them is still damaged.</summary>
+    public bool HasOverlap { get; private set; }
+
     public void Append(ReadOnlySpan<byte> bytes, in BatchEntry batch)
     {
+        HasOverlap |= batch.BaseOffset < NextOffset;
         Files.Append(bytes, batch.LastOffset, batch.MaxTimestampMs);
         ProducerReplay.Apply(bytes, producers, new TransactionIndexTarget(Files.Segment.Aborted));
         NextOffset = batch.LastOffset + 1;

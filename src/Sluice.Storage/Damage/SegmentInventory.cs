@@ -67,6 +67,12 @@ internal sealed class SegmentInventory(LogState state)
         if (IsKept) Append(ListFlushed());
     }
 
+    /// <summary>Adds only the leader epochs, for which no other file is read.</summary>
+    public void ListEpochs()
+    {
+        if (IsKept) Append(ListFlushed(withSegments: false));
+    }
+
     /// <summary>Returns true if the file says that the log was closed with this end.</summary>
     public bool IsClosedAt(long endOffset) => _closed?.Active.EndOffset == endOffset && !_mustRewrite;
 
@@ -171,13 +177,13 @@ internal sealed class SegmentInventory(LogState state)
     private static bool IsUnlisted(LogSegment segment) => segment is { Listed: null, HasWrongAborted: false, MustReachEnd: false };
 
     /// <summary>Returns the lines for the leader epochs and segments that were flushed. They count as listed from now on.</summary>
-    private string ListFlushed()
+    private string ListFlushed(bool withSegments = true)
     {
         int last;
         var lines = new StringBuilder();
         using (state.Lock.EnterScope())
         {
-            last = LastFlushed;
+            last = withSegments ? LastFlushed : -1;
             if (HasUnlistedEpoch) AddEpochs(lines, _epochsEnd, state.RecoveryPoint);
         }
 

@@ -132,7 +132,7 @@ public sealed class SegmentRebuild : IDisposable
     /// <summary>Writer: puts the new segment in the place of the old one. Returns false if the log has changed too much for that.</summary>
     public bool Replace(long nowMs)
     {
-        (LogState state, CleanedSegment files) = (_old.State, _new!.Files);
+        (LogState state, CleanedSegment files, bool hasOverlap) = (_old.State, _new!.Files, _new.HasOverlap);
         using (state.Lock.EnterScope())
         {
             if (!_old.IsCurrent || state.Directory.IsOffline) return false;
@@ -148,7 +148,12 @@ public sealed class SegmentRebuild : IDisposable
             if (!ProducerSnapshots.IsValid(state, _doneTo)) ProducerSnapshots.Write(state, _doneTo, _producers);
             if (_doneTo < EndOffset) LogRepair.SplitAt(state, _doneTo, nowMs);
             SegmentSwap.TryReplace(state, [_old.Segment], files);
-            using (state.Lock.EnterScope()) state.Damage.OnRebuilt(_old.BaseOffset, _doneTo, keepsDoubts: _isDoubted);
+            using (state.Lock.EnterScope())
+            {
+                state.Damage.OnRebuilt(_old.BaseOffset, _doneTo, keepsDoubts: _isDoubted);
+                if (hasOverlap) state.Damage.Suspect(state.Segments[state.Segments.FloorIndex(_old.BaseOffset)]);
+            }
+
             state.Inventory.SaveDamage();
             return true;
         }
@@ -261,7 +266,7 @@ public sealed class SegmentRebuild : IDisposable
 
     /// <summary>
     /// False for an own batch that reaches from deleted offsets into fetched ones. Elsewhere, either may have the wrong offset. So both
-    /// stay, and the next check has them fetched.
+    /// stay, and the next survey has them fetched.
     /// </summary>
     private bool Stays(in BatchEntry own, long fetchedFrom) => own.BaseOffset >= _doneTo
         && (_answer is null || own.LastOffset < fetchedFrom || own.BaseOffset >= _old.State.LogStartOffset);

@@ -37,7 +37,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     public long CorrectEpochs(bool areGuessed)
     {
         _file.Epochs.Correct(state.Epochs, state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0, areGuessed);
-        return _file.Epochs.EndOffset > 0 ? Math.Max(RecoveryPoint, _file.Epochs.EndOffset) : 0;
+        return _file.Epochs.EndOffset > 0 ? Math.Min(_file.Scope.EndOffset, Math.Max(RecoveryPoint, _file.Epochs.EndOffset)) : 0;
     }
 
     /// <summary>Before the recovery: brings back what is missing, and marks what differs.</summary>

@@ -60,7 +60,7 @@ internal static class LogTruncation
         // Even when nothing was cut, the leader may contradict an epoch that begins at the very end.
         using (state.Lock.EnterScope()) state.Epochs.TruncateFromEnd(Math.Min(offset, state.LogEndOffset + 1));
         state.SaveEpochs();
-        state.Inventory.List(); // the epochs that are left in the segment, which may not be flushed again for long
+        state.Inventory.ListEpochs(); // those that are left in the segment, which may not be flushed again for long
         if (!endsInDamage) return;
         state.Inventory.SaveDamage();
         LogRoll.Roll(state, offset, nowMs); // so that no append hides the gap
@@ -73,10 +73,10 @@ internal static class LogTruncation
 
         // A new replica can now be in sync without a record, so no flush may follow. A power loss must not take it back to offset 0.
         LogClose.FlushFolder(state);
-        state.Inventory.Release(0, state.Segments.Count, cutsEnd: true);
 
         // The new segment comes first, because recovery takes a log without any segment for one that has lost its records.
         if (state.Segments.HasBase(offset)) TruncateTo(state, offset, nowMs);
+        state.Inventory.Release(0, state.Segments.Count, cutsEnd: true);
         LogSegment first = state.Segments.HasBase(offset)
             ? state.Segments[state.Segments.FloorIndex(offset)]
             : LogSegment.Create(state.Directory, state.Path, offset, nowMs);

@@ -318,5 +318,8 @@ public sealed class DamagedEpochTests
 
         var inventory = InventoryFile.Read(harmed.Disk, Folder, [], Replica(harmed).Directory!.InventoryId!);
         Assert.Equal(7, inventory.Epochs.Entries[^1].StartOffset);
+        Replica(harmed).Log!.TruncateFullyAndStartAt(PerSegment, cluster.Nodes.NowMs);
+        inventory = InventoryFile.Read(harmed.Disk, Folder, [], Replica(harmed).Directory!.InventoryId!);
+        Assert.Equal((0, 0), (inventory.Segments.Count, inventory.Epochs.EndOffset));
     }
 }
