@@ -87,12 +87,23 @@ public static class BatchValidator
         // The timestamps of the producer don't matter if the topic uses the append time.
         long earliest = isAppendTime ? long.MinValue : Earliest(in rules);
         long latest = isAppendTime ? long.MaxValue : Latest(in rules);
-        long maxTimestamp = long.MinValue;
+        UsualRecords usual = rules.Schemas is null
+            ? UsualRecords.Find(in header, payload, rules.RequiresKeys, earliest, latest)
+            : UsualRecords.None;
+        return usual.Count == header.RecordCount && usual.Bytes == payload.Length
+            ? Accept(in header, in rules, usual.MaxTimestamp)
+            : CheckRecordsBehind(usual, in header, payload, in rules, earliest, latest);
+    }
+
+    private static BatchVerdict CheckRecordsBehind(
+        UsualRecords usual, in RecordBatchHeader header, ReadOnlySpan<byte> payload, in BatchRules rules, long earliest, long latest)
+    {
+        long maxTimestamp = usual.MaxTimestamp;
         List<RecordProblem>? problems = null;
         bool anyTimestampProblem = false;
 
-        var reader = new RecordReader(in header, payload);
-        for (int index = 0; reader.Read(); index++)
+        var reader = new RecordReader(header with { RecordCount = header.RecordCount - usual.Count }, payload[usual.Bytes..]);
+        for (int index = usual.Count; reader.Read(); index++)
         {
             if (reader.OffsetDelta != index)
                 return BatchVerdict.Refuse(ErrorCode.InvalidRecord, "The offsets of the records are not consecutive.");

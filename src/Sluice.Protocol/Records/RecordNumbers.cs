@@ -27,8 +27,9 @@ internal static class RecordNumbers
         return at >= 0;
     }
 
+    /// <summary>Returns false unless the number has one or two bytes.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static bool TryReadShort(ReadOnlySpan<byte> bytes, scoped ref int at, out int value)
+    public static bool TryReadShort(ReadOnlySpan<byte> bytes, scoped ref int at, out int value)
     {
         value = 0;
         if ((uint)at >= (uint)bytes.Length) return false;
