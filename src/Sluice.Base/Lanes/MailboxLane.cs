@@ -33,7 +33,8 @@ internal abstract class MailboxLane(
     /// <summary>True after the lane was stopped. New work is then ignored.</summary>
     internal abstract bool IsStopped { get; }
 
-    internal bool HasMail => !_mailbox.IsEmpty;
+    /// <summary>Mail is counted before it is added, and the count is cheaper to read than the queue.</summary>
+    internal bool HasMail => Volatile.Read(ref _queued) > 0 && !_mailbox.IsEmpty;
 
     internal Instant NextDue => _wheel.NextDue;
 
@@ -84,10 +85,10 @@ internal abstract class MailboxLane(
     {
         int ready = poller.Poll(_ready, timeoutNs);
         _now = Clock.Now(time);
-        if (ready == 0 && _mailbox.IsEmpty && !OwnerHasWork && _wheel.NextDue > _now) return false;
+        if (ready == 0 && !HasMail && !OwnerHasWork && _wheel.NextDue > _now) return false;
         _nowMs = Clock.NowMs(time);
         RunReady(ready);
-        RunMail();
+        if (HasMail) RunMail();
         RunTimers();
         try
         {
@@ -124,7 +125,7 @@ internal abstract class MailboxLane(
             }
         }
 
-        Array.Clear(_ready, 0, count);
+        _ready.AsSpan(0, count).Clear();
     }
 
     private void RunMail()

@@ -58,7 +58,7 @@ internal static unsafe class ZstdCodec
             if (source.Length > LargeInput) effectiveLevel = Math.Min(effectiveLevel, HighestLevelForLarge);
             written = Methods.ZSTD_compressCCtx(contexts.Compressor, to, (nuint)room, from, (nuint)source.Length, effectiveLevel);
         }
-        ZstdContexts.Return(contexts);
+        ZstdContexts.ReturnAfterCompressing(contexts);
         if (Methods.ZSTD_isError(written)) return false;
         into.Advance((int)written);
         return true;
@@ -79,7 +79,8 @@ internal static unsafe class ZstdCodec
             if (header.windowSize > MaxWindowSize) return CodecStatus.Malformed;
 
             // A frame can announce any content size. The size that its blocks can reach keeps a small frame from reserving much memory.
-            ulong needed = Math.Min(Methods.ZSTD_decompressBound(start, size), size / MinCompressedBlockSize * MaxBlockSize);
+            ulong bound = header.frameContentSize is UnknownSize ? Methods.ZSTD_decompressBound(start, size) : header.frameContentSize;
+            ulong needed = Math.Min(bound, size / MinCompressedBlockSize * MaxBlockSize);
             int most = (int)Math.Min(needed, (ulong)(into.Limit - into.Length));
 
             // The blocks may be empty, and the content size may be false. So the room grows only while the records need more.

@@ -45,13 +45,16 @@ internal sealed unsafe class ZstdContexts : IDisposable
         return new ZstdContexts();
     }
 
+    public static void ReturnAfterCompressing(ZstdContexts contexts)
+    {
+        if (Methods.ZSTD_sizeof_CCtx(contexts.Compressor) <= MaxKeptBytes) Return(contexts);
+        else contexts.Dispose();
+    }
+
     public static void Return(ZstdContexts contexts)
     {
-        if (Methods.ZSTD_sizeof_CCtx(contexts.Compressor) <= MaxKeptBytes)
-        {
-            for (int i = 0; i < Kept.Length; i++)
-                if (Interlocked.CompareExchange(ref Kept[i], contexts, null) is null) return;
-        }
+        for (int i = 0; i < Kept.Length; i++)
+            if (Interlocked.CompareExchange(ref Kept[i], contexts, null) is null) return;
         contexts.Dispose();
     }
 

@@ -13,13 +13,17 @@ internal sealed class BufferSweep(MemoryBudget memory)
 
     private Instant _next;
 
+    public void Run(HashSet<ClientConnection> connections, Instant now)
+    {
+        if (memory.IsOverdrawn && now >= _next) CloseSilent(connections, now);
+    }
+
     /// <summary>
     /// Closes the connections that were silent for longest, until half of the overdraft is free. Spares the last few, because large
     /// requests or other loops may be what takes the memory.
     /// </summary>
-    public void Run(HashSet<ClientConnection> connections, Instant now)
+    private void CloseSilent(HashSet<ClientConnection> connections, Instant now)
     {
-        if (!memory.IsOverdrawn || now < _next) return;
         _next = now.PlusMs(PauseMs);
         ClientConnection[] holders = [.. connections.Where(static one => one.BufferBytes > 0).OrderBy(static one => one.LastActivity)];
         long excessBytes = Math.Min(

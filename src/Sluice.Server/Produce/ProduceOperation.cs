@@ -261,7 +261,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     private void CompleteOne()
     {
         if (--_open > 0) return;
-        Context.Loop.Lane.Disarm(this);
+        if (IsArmed) Context.Loop.Lane.Disarm(this);
         if (_isWaiting) Context.Loop.Counters.OnProduceWaits(begins: false);
         _isWaiting = false;
         BatchOrder.OnResponding(this);
@@ -276,9 +276,9 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         _generation++;
         ReleaseReplacements();
         if (_topicCount > KeptSlots) _topics = new ProduceTopic[1];
-        else Array.Clear(_topics, 0, _topicCount);
+        else Topics.Clear();
         if (_slotCount > KeptSlots) _slots = new ProducePartition[1];
-        else Array.Clear(_slots, 0, _slotCount);
+        else Slots.Clear();
         if (_names.Length > KeptNameBytes) _names = [];
         _topicCount = 0;
         _slotCount = 0;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Unicode;
 using Sluice.Protocol.Wire;
 
@@ -76,9 +77,12 @@ internal static class ProduceRequestParser
         long length = flexible ? reader.ReadUnsignedVarint() - 1L : reader.ReadInt16();
         if (length > short.MaxValue) throw new WireFormatException("a string is too long");
         start = reader.Position;
-        if (length > 0 && !Utf8.IsValid(reader.ReadSpan((int)length))) throw new WireFormatException("a string is not UTF-8");
+        if (length > 0 && !IsUtf8(reader.ReadSpan((int)length))) throw new WireFormatException("a string is not UTF-8");
         return (int)Math.Max(-1, length);
     }
+
+    /// <summary>Nearly all names are ASCII, which takes much less code to check.</summary>
+    private static bool IsUtf8(ReadOnlySpan<byte> text) => Ascii.IsValid(text) || Utf8.IsValid(text);
 
     /// <summary>Reads the length of an array of topics or partitions.</summary>
     private static int ReadCount(ref WireReader reader, bool flexible)

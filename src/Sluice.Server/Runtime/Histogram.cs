@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Sluice.Server.Runtime;
 
@@ -12,7 +13,7 @@ internal sealed class Histogram
 
     private const int Steps = 4;
 
-    private readonly long[] _counts = new long[BucketCount];
+    private Buckets _counts;
 
     /// <summary>Adds a time, which was measured once or several times. Its unit is 1,024 ns, because that division is a shift.</summary>
     public void AddNs(long nanoseconds, int times = 1) => Add(nanoseconds >> 10, times);
@@ -60,5 +61,12 @@ internal sealed class Histogram
         if (bucket < Steps) return bucket;
         int log = (bucket / Steps) + 1;
         return (double)(Steps + (bucket % Steps)) * (1L << (log - 2));
+    }
+
+    /// <summary>A request adds to eight histograms. With an array, each would read more lines of the processor's cache.</summary>
+    [InlineArray(BucketCount)]
+    private struct Buckets
+    {
+        private long _first;
     }
 }

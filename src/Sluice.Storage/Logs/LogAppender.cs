@@ -22,11 +22,13 @@ internal sealed class LogAppender(LogState state)
     private long _groupBytes;
     private long _nextOffset;
     private long _firstPendingTimestampMs;
-    private SpaceNeed _need;
+    private AppendOrigin _origin;
+
+    private SpaceNeed Need => state.Directory.Space.NeedOf(state.Partition.Topic, _origin);
 
     public void Append(Span<BatchAppend> batches, int leaderEpoch, AppendOrigin origin, long nowMs)
     {
-        _need = state.Directory.Space.NeedOf(state.Partition.Topic, origin);
+        _origin = origin;
         var refusal = Refusal(leaderEpoch, origin);
         if (refusal != ErrorCode.None)
         {
@@ -63,7 +65,7 @@ internal sealed class LogAppender(LogState state)
 
             WriteAndPublish(batches[groupStart..], nowMs);
         }
-        catch (DiskException e) when (e.IsLackOfSpace && _sliceCount > 0 && _need != SpaceNeed.Survival)
+        catch (DiskException e) when (e.IsLackOfSpace && _sliceCount > 0 && Need != SpaceNeed.Survival)
         {
             Undo(batches[groupStart..]);
         }
@@ -76,7 +78,7 @@ internal sealed class LogAppender(LogState state)
     private ErrorCode Refusal(int leaderEpoch, AppendOrigin origin)
     {
         if (state.Directory.IsOffline || state.LogEndOffset > LogState.MaxOffset) return ErrorCode.KafkaStorageError;
-        if (state.Directory.Space.Refuses(_need)) return ErrorCode.KafkaStorageError;
+        if (state.Directory.Space.Refuses(state.Partition.Topic, origin)) return ErrorCode.KafkaStorageError;
         if (leaderEpoch >= state.Epochs.LatestEpoch || (leaderEpoch < 0 && origin == AppendOrigin.Replica)) return ErrorCode.None;
         return origin == AppendOrigin.Replica ? ErrorCode.FencedLeaderEpoch : ErrorCode.NotLeaderOrFollower;
     }
@@ -171,7 +173,7 @@ internal sealed class LogAppender(LogState state)
             }
             catch (DiskException e) when (e.IsLackOfSpace)
             {
-                if (!state.Directory.Space.TryMakeRoom(_groupBytes, _need)) throw;
+                if (!state.Directory.Space.TryMakeRoom(_groupBytes, Need)) throw;
             }
         }
 

@@ -59,7 +59,7 @@ public sealed class DirectorySpace
     public (long Bytes, long Files) ReserveOf(DiskSpace space) => (_rules.BytesOf(space), _countsFiles ? _rules.FilesOf(space) : 0);
 
     /// <summary>Returns true if a follower must not copy records of this topic now.</summary>
-    public bool RefusesCopies(string topic) => Refuses(NeedOf(topic, AppendOrigin.Replica));
+    public bool RefusesCopies(string topic) => Refuses(topic, AppendOrigin.Replica);
 
     /// <summary>
     /// Measures the disk, renews the ballast, and ends the refusals if a quarter more than the reserve is free. Returns true if it has
@@ -91,6 +91,9 @@ public sealed class DirectorySpace
         AppendOrigin.Coordinator => SpaceNeed.Coordination,
         _ => _rules.IsInternal(topic) ? SpaceNeed.Coordination : SpaceNeed.Records,
     };
+
+    /// <summary>Each append asks, so the name is only looked at if the disk is nearly full.</summary>
+    internal bool Refuses(string topic, AppendOrigin origin) => _isBelowReserve && Refuses(NeedOf(topic, origin));
 
     internal bool Refuses(SpaceNeed need) =>
         _isBelowReserve && (need == SpaceNeed.Records || (need == SpaceNeed.Coordination && _refusesCoordinators));

@@ -47,7 +47,7 @@ internal sealed class SentResponses
     {
         foreach (ref readonly SentResponse entry in _entries.AsSpan(0, _count)) entry.Record(now);
         if (_entries.Length > KeptEntries) _entries = [];
-        else Array.Clear(_entries, 0, _count);
+        else _entries.AsSpan(0, _count).Clear();
         _count = _ready = _sending = 0;
     }
 

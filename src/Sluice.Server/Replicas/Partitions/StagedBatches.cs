@@ -81,8 +81,8 @@ internal sealed class StagedBatches(AppendCollector collector) : PartitionWork, 
         {
             _owners[i].Owner.OnAppended(_owners[i].Slot, _partition!, in _batches[i], in _owners[i].Outcome);
         }
-        Array.Clear(_batches, 0, _count);
-        Array.Clear(_owners, 0, _count);
+        _batches.AsSpan(0, _count).Clear();
+        _owners.AsSpan(0, _count).Clear();
         _count = 0;
         _partition = null;
     }
