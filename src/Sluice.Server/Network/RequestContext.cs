@@ -32,6 +32,8 @@ internal sealed class RequestContext : ILaneWork
     private NativeBuffer? _holder;
     private ILaneWork? _onClosed;
     private string? _closeDetail;
+    private (ApiKey Key, short Version)? _headersOf;
+    private (short Request, short Response) _headers;
 
     internal RequestContext(ClientConnection connection) => Connection = connection;
 
@@ -269,6 +271,15 @@ internal sealed class RequestContext : ILaneWork
         ReleaseFrame();
     }
 
+    /// <summary>They are kept for the next request, because a connection mostly repeats one API in one version.</summary>
+    internal (short Request, short Response) HeaderVersionsFor(short version)
+    {
+        if (_headersOf == (ApiKey, version)) return _headers;
+        _headers = (HeaderVersions.Request(ApiKey, version), HeaderVersions.Response(ApiKey, version));
+        _headersOf = (ApiKey, version);
+        return _headers;
+    }
+
     /// <summary>Tells the log if the request closes its connection. On the loop.</summary>
     internal void ExplainClose()
     {
@@ -329,7 +340,7 @@ internal sealed class RequestContext : ILaneWork
     {
         if (Quota is { } quota) ThrottleTimeMs = Math.Max(ThrottleTimeMs, quota.GetTimeThrottleMs());
         ResponseFrame frame = Loop.Lane.IsCurrent ? Loop.RentResponseFrame() : new ResponseFrame(Loop.Limits.ResponseBytes);
-        frame.Begin(CorrelationId, HeaderVersions.Response(ApiKey, version) > 0);
+        frame.Begin(CorrelationId, HeaderVersionsFor(version).Response > 0);
         return frame;
     }
 

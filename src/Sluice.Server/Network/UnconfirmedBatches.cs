@@ -20,6 +20,10 @@ internal sealed class UnconfirmedBatches(MemoryAccount memory)
     private const int HalfOfSequences = 1 << 30;
 
     private readonly Dictionary<BatchSource, (short Epoch, int Sequence)> _last = [];
+
+    /// <summary>Often each batch is acknowledged before the next comes. So a batch that is alone is here, and the table is empty.</summary>
+    private (BatchSource Source, short Epoch, int Sequence)? _only;
+
     private long _countedBytes;
     private bool _isReleased;
 
@@ -35,6 +39,17 @@ internal sealed class UnconfirmedBatches(MemoryAccount memory)
     /// </summary>
     public bool Add(BatchSource source, short epoch, int sequence)
     {
+        if (_only is { } only)
+        {
+            _last.Add(only.Source, (only.Epoch, only.Sequence));
+            _only = null;
+        }
+        else if (_last.Count == 0)
+        {
+            _only = (source, epoch, sequence);
+            return false;
+        }
+
         ref (short Epoch, int Sequence) last = ref CollectionsMarshal.GetValueRefOrAddDefault(_last, source, out bool exists);
         int ahead = (sequence - last.Sequence) & int.MaxValue; // 0 follows the highest sequence
         bool isBehind = exists && last.Epoch == epoch && ahead is > 0 and < HalfOfSequences;
@@ -46,6 +61,12 @@ internal sealed class UnconfirmedBatches(MemoryAccount memory)
     /// <summary>Forgets a batch. Returns false if it is not the last one of its source.</summary>
     public bool Remove(BatchSource source, short epoch, int sequence)
     {
+        if (_only == (source, epoch, sequence))
+        {
+            _only = null;
+            return true;
+        }
+
         if (!_last.TryGetValue(source, out (short, int) last) || last != (epoch, sequence)) return false;
         _last.Remove(source);
         if (_last.Count > 0 || _last.Capacity <= KeptEntries) return true;

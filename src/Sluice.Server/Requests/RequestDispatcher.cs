@@ -46,7 +46,7 @@ internal sealed class RequestDispatcher(
                 context.Close(CloseReason.OutOfMemory, heap.Explain(context));
                 return;
             }
-            if (entry.Serves(version) && HeaderVersions.Request(entry.Key, version) >= 2) reader.SkipTags();
+            if (entry.Serves(version) && context.HeaderVersionsFor(version).Request >= 2) reader.SkipTags();
             BrokerView current = view.Current;
             if (current.Quotas.LimitsClients && HasQuotas(context, entry) && !context.Connection.IsLoggingIn)
                 HandleWithQuota(context, current, entry, ref reader);

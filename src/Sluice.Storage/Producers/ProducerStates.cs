@@ -26,6 +26,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
     private readonly Dictionary<long, ProducerEntry> _added = new(SeededNumbers.Comparer); // by the append under way
     private StagedProducer[] _staged = [];
     private TransactionStep[] _steps = [];
+    private ProducerEntry? _lastFound; // in _entries
     private int _stagedCount;
     private int _stepCount;
     private int _counted; // in the account
@@ -54,7 +55,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
     {
         isDuplicate = false;
         if (batch.Marker == MarkerKind.Other) return ErrorCode.None;
-        if (!_entries.TryGetValue(batch.ProducerId, out var entry)) _added.TryGetValue(batch.ProducerId, out entry);
+        ProducerEntry? entry = FindForStaging(batch.ProducerId);
         var unknown = ProducerData.Unknown;
         ref var data = ref unknown;
         if (entry is not null) data = ref entry.StageIndex >= 0 ? ref _staged[entry.StageIndex].Data : ref entry.Data;
@@ -124,7 +125,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
             if (entry.Data.InTransaction) Transactions.Begin(entry.ProducerId, entry.Data.TransactionFirstOffset);
         }
 
-        Count();
+        OnEntriesChanged();
     }
 
     /// <summary>
@@ -142,7 +143,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
             entry.IsOld = isOld;
         }
 
-        Count();
+        OnEntriesChanged();
         Verifications.Expire(nowMs, expirationMs);
         (int forgotten, _forgotten) = (_forgotten, 0);
         return forgotten;
@@ -158,7 +159,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
             if (!entry.Data.InTransaction) _entries.Remove(producerId);
         }
 
-        Count();
+        OnEntriesChanged();
     }
 
     public void Clear()
@@ -167,7 +168,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
         _entries.Clear();
         Transactions.Clear();
         Verifications.Clear();
-        Count();
+        OnEntriesChanged();
     }
 
     /// <summary>Must be called when this object is not used any more, so that it is no longer counted.</summary>
@@ -178,8 +179,17 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
         _counted = 0;
     }
 
-    private void Count()
+    /// <summary>A batch often comes from the same producer as the one before, which saves the search.</summary>
+    private ProducerEntry? FindForStaging(long producerId)
     {
+        if (_lastFound is { } last && last.ProducerId == producerId) return last;
+        return _entries.TryGetValue(producerId, out _lastFound) ? _lastFound : _added.GetValueOrDefault(producerId);
+    }
+
+    /// <summary>Must follow whenever entries were added or removed.</summary>
+    private void OnEntriesChanged()
+    {
+        _lastFound = null;
         memory.Add((long)(_entries.Count - _counted) * BytesOfProducer);
         _counted = _entries.Count;
         _entries.TrimIfSparse();
@@ -190,7 +200,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
         foreach (var (producerId, entry) in _added) _entries.Add(producerId, entry);
         _added.Clear();
         _added.TrimIfSparse();
-        Count();
+        OnEntriesChanged();
         if (_entries.Count > MinPerLog && memory.IsLarge && !memory.HasRoom(0, MemoryNeed.Pressing)) ForgetOldest();
     }
 
@@ -214,7 +224,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
             if (--left == 0) break;
         }
 
-        Count();
+        OnEntriesChanged();
     }
 
     private ref ProducerData Working(ProducerEntry? entry, long producerId)
@@ -229,7 +239,9 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
         {
             if (_stagedCount == _staged.Length) Array.Resize(ref _staged, Math.Max(1, _stagedCount * 2));
             entry.StageIndex = _stagedCount;
-            _staged[_stagedCount++] = new StagedProducer { Entry = entry, Data = entry.Data };
+            ref var staged = ref _staged[_stagedCount++];
+            staged.Entry = entry;
+            staged.Data = entry.Data;
         }
 
         return ref _staged[entry.StageIndex].Data;

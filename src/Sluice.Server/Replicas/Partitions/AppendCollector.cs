@@ -24,11 +24,11 @@ internal sealed class AppendCollector(TimeProvider time)
     /// <summary>Adds a checked batch. Its memory must not be reused before <paramref name="owner"/> is notified.</summary>
     public void Add(Partition partition, in BatchAppend batch, IStagedBatchOwner owner, int slot)
     {
-        if (!_byPartition.TryGetValue(partition, out StagedBatches? staged))
+        if (Find(partition) is not { } staged)
         {
             staged = _spare.Count > 0 ? _spare.Pop() : new StagedBatches(this);
             staged.Begin(partition);
-            _byPartition.Add(partition, staged);
+            if (HasWork) _byPartition.Add(partition, staged);
             _order.Add(staged);
         }
         staged.Add(batch, owner, slot);
@@ -61,4 +61,12 @@ internal sealed class AppendCollector(TimeProvider time)
 
     /// <summary>Reads the clock. The time of the lane stands still while it waits for the disk.</summary>
     public Instant Clock() => Base.Clock.Now(time);
+
+    /// <summary>Many steps have only one partition, so the first is not put into the table.</summary>
+    private StagedBatches? Find(Partition partition)
+    {
+        if (!HasWork) return null;
+        if (_order[0].IsFor(partition)) return _order[0];
+        return _byPartition.TryGetValue(partition, out StagedBatches? staged) ? staged : null;
+    }
 }

@@ -57,8 +57,7 @@ internal sealed class HostedTopics
     }
 
     /// <summary>Finds a topic by the UTF-8 bytes of its name.</summary>
-    public HostedTopic? Find(ReadOnlySpan<byte> utf8Name) =>
-        _byName[ShardOf(utf8Name)].ByUtf8.TryGetValue(utf8Name, out HostedTopic? topic) ? topic : null;
+    public HostedTopic? Find(ReadOnlySpan<byte> utf8Name) => _byName[ShardOf(utf8Name)].Find(utf8Name);
 
     public HostedTopic? Find(string name) => _byName[ShardOf(name)].Topics.GetValueOrDefault(name);
 
@@ -111,14 +110,23 @@ internal sealed class HostedTopics
 
     private sealed class NameShard
     {
+        private readonly Dictionary<string, HostedTopic>.AlternateLookup<ReadOnlySpan<byte>> _byUtf8;
+        private HostedTopic? _firstFound; // It is not replaced, so that loops don't keep writing to what they share.
+
         public NameShard(IEnumerable<KeyValuePair<string, HostedTopic>> topics)
         {
             Topics = new Dictionary<string, HostedTopic>(topics, Utf8NameComparer.Instance);
-            ByUtf8 = Topics.GetAlternateLookup<ReadOnlySpan<byte>>();
+            _byUtf8 = Topics.GetAlternateLookup<ReadOnlySpan<byte>>();
         }
 
         public Dictionary<string, HostedTopic> Topics { get; }
 
-        public Dictionary<string, HostedTopic>.AlternateLookup<ReadOnlySpan<byte>> ByUtf8 { get; }
+        /// <summary>Most shards have only one topic in use, which is found without a second hash.</summary>
+        public HostedTopic? Find(ReadOnlySpan<byte> utf8Name)
+        {
+            if (_firstFound is { } first && Ascii.Equals(utf8Name, first.Name)) return first;
+            if (_byUtf8.TryGetValue(utf8Name, out HostedTopic? topic)) _firstFound ??= topic;
+            return topic;
+        }
     }
 }
