@@ -116,15 +116,9 @@ internal sealed partial class Partition
 
     /// <summary>
     /// False if there are fewer in-sync replicas than <c>min.insync.replicas</c>, so that produce requests with acks=all are refused.
+    /// It takes no lock, because the answer could change right after that too. An append checks again.
     /// </summary>
-    public bool HasEnoughInSync
-    {
-        get
-        {
-            using var held = _lock.EnterScope();
-            return _leader?.HasEnoughInSync ?? true;
-        }
-    }
+    public bool HasEnoughInSync => Volatile.Read(ref _leader)?.HasEnoughInSync ?? true;
 
     /// <summary>The first offset of the log, or −1 if the replica has no log.</summary>
     public long LogStartOffset

@@ -28,13 +28,14 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
     /// </summary>
     public SubmitResult Submit(PartitionWork work, Lane lane)
     {
+        bool needsDirectoryLane = work.IsSlow || (MustUseDirectoryLane && work.UsesDisk);
         using (log.Lock.EnterScope())
         {
-            Enqueue(work);
+            if (_isTaken || needsDirectoryLane) Enqueue(work);
             if (_isTaken) return SubmitResult.Queued;
             _isTaken = true;
         }
-        if (work.IsSlow || (work.UsesDisk && MustUseDirectoryLane))
+        if (needsDirectoryLane)
         {
             lanes.Post(log.Directory, laneKey, this);
             return SubmitResult.Queued;
@@ -56,12 +57,13 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
     /// </summary>
     private void RunQueued(Lane lane, int limit, PartitionWork? submitted)
     {
-        PartitionWork? work = TakeNext();
-        for (int done = 1; work is not null; done++)
+        PartitionWork work = submitted ?? TakeNext();
+        for (int done = 1; ; done++)
         {
             Run(work, lane);
             if (!ReferenceEquals(work, submitted)) work.OnDoneLater();
-            if (limit != int.MaxValue && PeekNext() is { } next && (done >= limit || MustUseDirectoryLane || next.IsSlow))
+            if (PeekNextOrGiveBack() is not { } next) return;
+            if (limit != int.MaxValue && (done >= limit || MustUseDirectoryLane || next.IsSlow))
             {
                 lanes.Post(log.Directory, laneKey, this);
                 return;
@@ -70,9 +72,11 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
         }
     }
 
-    private PartitionWork? PeekNext()
+    /// <summary>Returns the next work. If there is none, gives the token back and returns null.</summary>
+    private PartitionWork? PeekNextOrGiveBack()
     {
         using var held = log.Lock.EnterScope();
+        if (_first is null) _isTaken = false;
         return _first;
     }
 
@@ -98,16 +102,10 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
         _last = work;
     }
 
-    /// <summary>Returns the next work. If there is none, gives the token back and returns null.</summary>
-    private PartitionWork? TakeNext()
+    private PartitionWork TakeNext()
     {
         using var held = log.Lock.EnterScope();
-        PartitionWork? next = _first;
-        if (next is null)
-        {
-            _isTaken = false;
-            return null;
-        }
+        PartitionWork next = _first!;
         _first = next.Next;
         next.Next = null;
         return next;
