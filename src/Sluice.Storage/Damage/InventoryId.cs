@@ -23,6 +23,7 @@ public static class InventoryId
     {
         string path = $"{directory.Path}/{FileName}";
         string? known = Read(directory.Disk, directory.Path);
+        directory.HadInventories = known is not null;
         directory.InventoryId = known ?? LogDirectoryIdentity.NewDirectoryId(directory.Random).ToString();
         try
         {

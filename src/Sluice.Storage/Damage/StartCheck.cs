@@ -1,3 +1,4 @@
+using Sluice.Protocol.Records;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
@@ -8,7 +9,7 @@ namespace Sluice.Storage.Damage;
 
 /// <summary>
 /// Compares a log that is being opened with its inventory. A segment that is missing comes back as an empty file, so that neither the
-/// start of the log moves nor a gap looks like compaction. Only suspect segments are read.
+/// start of the log moves nor a gap looks like compaction. Only suspect segments are read, unless the inventory is lost.
 /// </summary>
 internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnlyList<DiskEntry> asLeft, long nowMs)
 {
@@ -30,6 +31,11 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     private (ListedSegment Active, uint EpochSum)? Closed =>
         opening.CleanShutdown && _file.Closed?.Active.EndOffset == opening.RecoveryPoint ? _file.Closed : null;
 
+    /// <summary>A clean stop leaves an inventory with each log that has records, unless the disk is full.</summary>
+    private bool IsInventoryLost => !_file.HasIntactLines && opening is { CleanShutdown: true, RecoveryPoint: > 0, IsRestored: false }
+        && state.Directory is { HadInventories: true, Space.IsShort: false }
+        && !asLeft.Any(static entry => InventoryScope.Of(entry.Name) is not null);
+
     /// <summary>Returns false if the checkpoint of leader epochs is not what the last run has left.</summary>
     public bool AreEpochsRight() => Closed is not { } closed || closed.EpochSum == InventoryFile.SumOf(state.Epochs.Entries);
 
@@ -45,6 +51,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     public void CompareFiles(IReadOnlyDictionary<long, SegmentFound> orphans)
     {
         if (!state.Damage.IsTracked) return;
+        if (IsInventoryLost) DoubtAborted();
         foreach (ListedSegment listed in _file.Segments.Values)
         {
             // Deleted records come back if the checkpoint of the log start is lost. So no gap may stay between them.
@@ -99,6 +106,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
             if (Confirm(segment, isSealed: i < state.Segments.Count - 1, end)) listed++;
         }
 
+        if (state.Settings.IsCompact && opening.HasOtherReplicas && IsInventoryLost) DoubtCompactedGaps();
         foreach (DamagedRange doubt in _doubts) state.Damage.Add(doubt);
         if (_file.ReplayFrom is { } replay) state.Damage.DoubtProducers(replay);
         for (int i = 0; i < state.Segments.Count; i++)
@@ -170,6 +178,40 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
         segment.MustReachEnd |= segment.Health != SegmentHealth.Sound || (segment.SizeBytes == 0 && segment != state.Segments[0]);
         if (segment.MustReachEnd || !segment.TryReadNextOffset(out long next)) state.Damage.Suspect(segment);
         else if (next < endOffset) _doubts.Add(new DamagedRange(next, endOffset, IsCertain: false));
+    }
+
+    /// <summary>
+    /// Sluice's cleaner keeps the last batch of a segment, so a gap behind one is a loss, or from Apache Kafka. All the compacted part is
+    /// fetched, because records for the gap alone could lack their tombstones here.
+    /// </summary>
+    private void DoubtCompactedGaps()
+    {
+        for (int i = state.Segments.Count - 1; i > 0 && state.Segments[i].BaseOffset > state.LogStartOffset; i--)
+        {
+            (LogSegment before, long end) = (state.Segments[i - 1], state.Segments[i].BaseOffset);
+            if (!before.TryReadNextOffset(out long next) || next >= end) continue;
+            _doubts.Add(new DamagedRange(state.LogStartOffset, Math.Max(end, state.CleanerOffset), IsCertain: false));
+            state.CleanerOffset = 0;
+            state.Damage.DoubtProducers(state.LogStartOffset);
+            return;
+        }
+    }
+
+    /// <summary>Nothing confirms the transaction indexes, so recovery must make those of all segments with markers again.</summary>
+    private void DoubtAborted()
+    {
+        for (int i = 0; i < state.Segments.Count; i++)
+        {
+            LogSegment segment = state.Segments[i];
+            using FileLease file = segment.Log.Acquire();
+            using var batches = new BatchStream(file, 0, segment.SizeBytes, checkSums: true);
+            (bool hasMarker, int soundBytes) = (false, 0);
+            for (; batches.MoveNext(); soundBytes = batches.Current.End)
+                hasMarker |= RecordBatchHeader.TryRead(batches.Beginning, out RecordBatchHeader header) && header.IsControl;
+
+            // The index of a damaged segment may know more than its batches.
+            segment.HasWrongAborted = hasMarker && soundBytes == segment.SizeBytes;
+        }
     }
 
     /// <summary>

@@ -89,6 +89,9 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Null until <see cref="Damage.InventoryId.Establish"/> was called. Without it, logs keep no inventories.</summary>
     public string? InventoryId { get; internal set; }
 
+    /// <summary>True if <see cref="InventoryId"/> is that of the last run, which has therefore kept inventories.</summary>
+    internal bool HadInventories { get; set; }
+
     /// <summary>The marker that a clean stop leaves.</summary>
     public CleanShutdownFile CleanShutdown { get; }
 

@@ -1,0 +1,104 @@
+using Sluice.Metadata;
+using Sluice.Protocol.Records;
+using Sluice.Storage.Damage;
+using Sluice.Storage.Segments;
+using Xunit;
+using static Sluice.Tests.Server.Cluster.DamagedCluster;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>A file is lost together with the inventory that would have shown the loss.</summary>
+public sealed class DoubleDamageTests
+{
+    private const string Inventory = $"{Folder}/{InventoryFile.Name}";
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_aborted_record_stays_hidden_when_its_index_is_lost_with_the_inventory(bool isSealed)
+    {
+        var cluster = new DamagedCluster();
+        WriteAborted(cluster);
+        if (isSealed) cluster.Roll();
+        Assert.Equal(0, cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
+        SteppedMember harmed = cluster.Replicas[0];
+
+        cluster.Restart(harmed, () =>
+        {
+            harmed.Disk.DeleteFile(PathOf(0, SegmentFiles.TransactionIndex));
+            harmed.Disk.DeleteFile(Inventory);
+        });
+
+        cluster.WaitUntilSound();
+        Assert.Equal("plain", harmed.Connect().ReadCommitted(Topic)[0]);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(PerSegment)]
+    public void A_segment_that_is_lost_with_the_inventory_is_not_taken_for_compaction(int baseOffset)
+    {
+        DamagedCluster cluster = WriteKeys();
+        SteppedMember harmed = cluster.Replicas[1];
+
+        cluster.Restart(harmed, () =>
+        {
+            DeleteSegment(harmed, baseOffset);
+            harmed.Disk.DeleteFile(Inventory);
+        });
+
+        cluster.WaitUntilSound();
+        cluster.AssertServesAll(harmed);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Nothing_is_fetched_without_a_gap_or_for_one_that_Apache_Kafka_may_have_left(bool hasKafkaRun)
+    {
+        DamagedCluster cluster = WriteKeys();
+        SteppedMember member = cluster.Replicas[1];
+
+        cluster.Restart(member, () =>
+        {
+            member.Disk.DeleteFile(Inventory);
+            if (!hasKafkaRun) return;
+            member.Disk.DeleteFile($"/data/{InventoryId.FileName}");
+            DeleteSegment(member, PerSegment);
+        });
+
+        cluster.WaitUntilSound();
+        Assert.Equal(0, member.Broker!.Repairs.FetchedBytes);
+    }
+
+    /// <summary>The lag keeps the cleaner from merging the segments.</summary>
+    private static DamagedCluster WriteKeys()
+    {
+        var cluster = new DamagedCluster(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", "1000000000000"));
+        for (int i = 1; i <= 18; i++)
+        {
+            cluster.WriteWithKey();
+            if (i % PerSegment == 0) cluster.Roll();
+        }
+
+        cluster.WaitUntilSound();
+        return cluster;
+    }
+
+    private static void WriteAborted(DamagedCluster cluster)
+    {
+        cluster.Leader().Connect().CreateTransactionTopic();
+        cluster.WaitUntilSound(InternalTopics.Transactions);
+        SteppedClient coordinator = cluster.Leader(InternalTopics.Transactions).Connect();
+        TransactionRequests producer = coordinator.InitTransactions();
+        var settings = new RecordBatchSettings
+        {
+            ProducerId = producer.Producer.Id, ProducerEpoch = producer.Producer.Epoch, BaseSequence = 0, IsTransactional = true,
+        };
+        var request = SteppedRequests.ProduceOf(Topic, 0, Batches.Of(settings, Batches.NowMs, "aborted"));
+        request.TransactionalId = producer.Id;
+        Assert.Equal(ErrorCode.None, cluster.Leader().Connect().Ask(request));
+        Assert.Equal(ErrorCode.None, coordinator.Ask(producer.End(isCommit: false)));
+        cluster.WaitFor(() => Replica(cluster.Leader()).Log!.LogEndOffset == 2);
+    }
+}
