@@ -10,12 +10,16 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal static class LogRetention
 {
-    public static RetentionCounts DeleteOldSegments(LogState state, long nowMs)
+    public static RetentionCounts DeleteOldSegments(LogState state, long nowMs, bool isFollower)
     {
         if (state.Directory.IsOffline) return default;
         if (state.Directory.IsBelowReserve) FreeSpare(state);
-        RetentionCounts remote = state.BeginsRemotely ? TieredRetention.ExpireRemote(state, nowMs) : default;
-        RetentionCounts local = state.BeginsRemotely ? default : DeleteLocal(state, nowMs);
+
+        // A follower that repairs a copy leaves its log start in the store, so that must not pass the leader's. A full disk can't wait.
+        bool waitsForLeader = isFollower && state.Settings.CopiesToRemote && !state.Directory.IsBelowReserve;
+        long limit = waitsForLeader ? state.LogStartOffset : state.HighWatermark;
+        RetentionCounts remote = state.BeginsRemotely ? TieredRetention.ExpireRemote(state, limit, nowMs) : default;
+        RetentionCounts local = state.BeginsRemotely ? default : DeleteLocal(state, limit, nowMs);
         if (!state.Directory.IsOffline) TieredRetention.Prepare(state, nowMs);
         return new RetentionCounts(local.BelowLogStart, remote.Oversized + local.Oversized, remote.Expired + local.Expired);
     }
@@ -46,9 +50,9 @@ internal static class LogRetention
         }
     }
 
-    private static RetentionCounts DeleteLocal(LogState state, long nowMs)
+    private static RetentionCounts DeleteLocal(LogState state, long limit, long nowMs)
     {
-        RetentionCounts counts = Count(state, state.Settings, nowMs);
+        RetentionCounts counts = Count(state, state.Settings, limit, nowMs);
         int count = counts.Total;
         if (count == 0) return default;
         try
@@ -64,12 +68,12 @@ internal static class LogRetention
         }
     }
 
-    public static RetentionCounts Count(LogState state, LogSettings settings, long nowMs)
+    /// <summary>Counts the segments that are due, and end at the offset <paramref name="limit"/> or before.</summary>
+    public static RetentionCounts Count(LogState state, LogSettings settings, long limit, long nowMs)
     {
         try
         {
-            return RetentionPolicy.CountDeletable(
-                Summaries(state, settings, nowMs), settings, state.LogStartOffset, state.HighWatermark, nowMs);
+            return RetentionPolicy.CountDeletable(Summaries(state, settings, nowMs), settings, state.LogStartOffset, limit, nowMs);
         }
         catch (DiskException e)
         {

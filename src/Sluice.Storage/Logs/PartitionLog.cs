@@ -275,7 +275,8 @@ public sealed partial class PartitionLog : IDisposable
     }
 
     /// <summary>Writer: removes the segments that retention no longer keeps, and returns their number for each reason.</summary>
-    public RetentionCounts DeleteOldSegments(long nowMs) => _state.IsClosed ? default : LogRetention.DeleteOldSegments(_state, nowMs);
+    public RetentionCounts DeleteOldSegments(long nowMs, bool isFollower = false) =>
+        _state.IsClosed ? default : LogRetention.DeleteOldSegments(_state, nowMs, isFollower);
 
     /// <summary>True if a timestamp in the future keeps <c>retention.ms</c> from deleting the first segment. For any lane.</summary>
     public bool IsRetentionBlocked { get; private set; }

@@ -12,7 +12,7 @@ internal static class TieredRetention
     /// Applies <c>retention.ms</c> and <c>retention.bytes</c> to the segments that are only in the store. It moves the log start, and the
     /// leader deletes the objects later. Local segments are younger, so they stay as long as one of these does.
     /// </summary>
-    public static RetentionCounts ExpireRemote(LogState state, long nowMs)
+    public static RetentionCounts ExpireRemote(LogState state, long limit, long nowMs)
     {
         long localStart = state.LocalStartOffset;
         if (state.Settings.DeletesRemote) Advance(state, localStart);
@@ -22,7 +22,7 @@ internal static class TieredRetention
         long bytes = state.Settings.RetentionBytes;
         LogSettings left = state.Settings with { RetentionBytes = bytes < 0 ? bytes : Math.Max(0, bytes - state.Segments.SizeBytes) };
         SegmentSummary end = new(localStart, localStart, 0, nowMs); // like an empty active segment, which always stays
-        RetentionCounts counts = RetentionPolicy.CountDeletable([.. remote, end], left, state.LogStartOffset, state.HighWatermark, nowMs);
+        RetentionCounts counts = RetentionPolicy.CountDeletable([.. remote, end], left, state.LogStartOffset, limit, nowMs);
         if (counts.Total > 0) Advance(state, remote[counts.Total - 1].EndOffset);
         return counts;
     }
@@ -78,8 +78,9 @@ internal static class TieredRetention
         remote.Chain is { } chain && chain.Listing.Incomplete.Exists(name => name.Author.LeaderEpoch < state.Epochs.LatestEpoch
             && name.EndOffset > state.Segments.Active.BaseOffset && name.EndOffset <= state.LogEndOffset);
 
-    private static int CountDue(LogState state, long nowMs) =>
-        state.Settings is { CopiesToRemote: true } settings ? LogRetention.Count(state, settings.ForLocalSegments(), nowMs).Total : 0;
+    private static int CountDue(LogState state, long nowMs) => state.Settings is { CopiesToRemote: true } settings
+        ? LogRetention.Count(state, settings.ForLocalSegments(), state.HighWatermark, nowMs).Total
+        : 0;
 
     private static void EnsureSnapshot(LogState state, long offset)
     {

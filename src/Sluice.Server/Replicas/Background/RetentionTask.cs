@@ -37,10 +37,10 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
         long nowMs = clock.TimeMs(lane.Now, lane.NowMs);
         bool agesChecks = lane.Now >= _checksAgeAt;
         if (agesChecks) _checksAgeAt = lane.Now.PlusMs(ShortestTrustMs);
-        VisitLogs(partitions, lane, (log, current) =>
+        VisitLogs(partitions, lane, (partition, log, current) =>
         {
             if (agesChecks) log.AgeChecks();
-            DeleteOldSegments(log, nowMs);
+            DeleteOldSegments(partition, log, nowMs);
             WarnIfBlocked(log, current);
             foreach (long baseOffset in log.TakeWrongTimeIndexes()) logger.TimeIndexDamaged(baseOffset, log.Partition);
             log.ListSegments(); // a roll may have flushed one
@@ -51,7 +51,8 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     public void MakeRoom(IEnumerable<Partition> partitions, Lane lane)
     {
         long nowMs = clock.TimeMs(lane.Now, lane.NowMs);
-        VisitLogs(partitions.Where(static one => one.Directory?.IsBelowReserve == true), lane, (log, _) => DeleteOldSegments(log, nowMs));
+        IEnumerable<Partition> full = partitions.Where(static one => one.Directory?.IsBelowReserve == true);
+        VisitLogs(full, lane, (partition, log, _) => DeleteOldSegments(partition, log, nowMs));
     }
 
     /// <summary>While the memory is nearly used up, forgets idle ones after a shorter time with each call.</summary>
@@ -67,16 +68,16 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     }
 
     public void ExpireProducers(IEnumerable<Partition> partitions, Lane lane, long maxIdleMs = long.MaxValue) =>
-        VisitLogs(partitions, lane, (log, current) =>
+        VisitLogs(partitions, lane, (partition, log, current) =>
         {
             int forgotten;
             using (log.Lock.EnterScope()) forgotten = log.ExpireProducers(current.NowMs, maxIdleMs);
-            if (forgotten > 0 && _warnings.TryTake(current.Now, out _)) logger.ProducersForgotten(log.Partition, forgotten);
+            if (forgotten > 0 && _warnings.TryTake(current.Now, out _)) logger.ProducersForgotten(partition.Name, forgotten);
         });
 
-    private void DeleteOldSegments(PartitionLog log, long nowMs)
+    private void DeleteOldSegments(Partition partition, PartitionLog log, long nowMs)
     {
-        RetentionCounts deleted = log.DeleteOldSegments(nowMs);
+        RetentionCounts deleted = log.DeleteOldSegments(nowMs, isFollower: partition.Role == PartitionRole.Follower);
         if (deleted.Total > 0)
         {
             logger.SegmentsDeleted(log.Partition, deleted.Expired, deleted.Oversized, deleted.BelowLogStart, log.LogStartOffset);
@@ -104,7 +105,7 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     /// Runs a task on all logs. Each log is visited when nobody else writes to it. Skips a directory that has not finished the last task,
     /// so that work does not pile up while its disk is slow.
     /// </summary>
-    private void VisitLogs(IEnumerable<Partition> partitions, Lane lane, Action<PartitionLog, Lane> task)
+    private void VisitLogs(IEnumerable<Partition> partitions, Lane lane, Action<Partition, PartitionLog, Lane> task)
     {
         HashSet<LogDirectory> busy = [.. _unfinished.Where(static entry => entry.Value.Value > 0).Select(static entry => entry.Key)];
         foreach (Partition partition in partitions)
@@ -116,7 +117,7 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
             partition.Submit(new LogTask((visited, current) =>
             {
                 Interlocked.Decrement(ref left.Value);
-                task(visited, current);
+                task(partition, visited, current);
             }), lane);
         }
     }

@@ -90,6 +90,20 @@ public sealed class TieredStorageTests : TieredCluster
     }
 
     [Fact]
+    public void A_follower_with_a_shorter_retention_keeps_the_log_start_of_its_leader()
+    {
+        Start(3, "a", "b");
+        var follower = Nodes.Members.First(one => one != Leader).Broker!.View.Topics.Find("t")![0]!.Log!;
+
+        follower.Settings = follower.Settings with { RetentionBytes = 0 };
+        RunFor(1_000);
+
+        Assert.Equal(0, follower.LogStartOffset);
+        Alter(("retention.ms", "100"));
+        RunUntil(() => follower.LogStartOffset == 2);
+    }
+
+    [Fact]
     public void A_topic_that_was_deleted_while_the_store_was_down_leaves_it_after_a_restart()
     {
         Start(1, "a");
