@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Sluice.Server.Replicas.Background;
 
-/// <summary>What is logged about retention: events 76 to 78, 139 and 524.</summary>
+/// <summary>What is logged about retention: events 76 to 78, 139, 524 and 525.</summary>
 internal static partial class RetentionLogMessages
 {
     [LoggerMessage(76, LogLevel.Information,
@@ -21,6 +21,9 @@ internal static partial class RetentionLogMessages
         + "Timestamps are milliseconds since 1970: correct the producer, and limit them with message.timestamp.after.max.ms. To get rid of "
         + "the segment, delete the records before offset {EndOffset}, or set retention.bytes.")]
     public static partial void RetentionBlocked(this ILogger log, TopicPartition partition, long timestampMs, long endOffset);
+
+    [LoggerMessage(525, LogLevel.Information, "A timestamp in the future no longer holds up the retention of {Partition}.")]
+    public static partial void RetentionUnblocked(this ILogger log, TopicPartition partition);
 
     [LoggerMessage(139, LogLevel.Warning,
         "The account producers gets no more memory, so {Partition} has forgotten its {Count} longest idle producers before "

@@ -88,12 +88,13 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
         foreach (PendingDeletion deletion in renamed) delete(deletion);
     }
 
-    /// <summary>Warns once of each log, and of at most ten an hour. One that was left out is named later.</summary>
+    /// <summary>Warns once of each log, and of at most ten an hour. One that was left out is named later. Says when that is over.</summary>
     private void WarnIfBlocked(PartitionLog log, Lane lane)
     {
         if (log.FindBlockingTimestamp(lane.NowMs) is not { } timestampMs)
         {
-            _warnedOf.Remove(log);
+            // A log whose directory has failed has no timestamp either.
+            if (_warnedOf.Remove(log) && !log.Directory.IsOffline) logger.RetentionUnblocked(log.Partition);
             return;
         }
         if (_warnedOf.TryGetValue(log, out _) || !_blockedWarnings.TryTake(lane.Now, out _)) return;

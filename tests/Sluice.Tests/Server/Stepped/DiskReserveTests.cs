@@ -215,6 +215,7 @@ public sealed class DiskReserveTests
         _node.RunFor(2_000);
 
         Assert.Equal(0, _node.Metrics()["sluice_retention_blocked_partitions"]);
+        Assert.Equal((1, 1), (CountLines("no longer holds up"), CountLines("no longer holds up the retention of micro-0")));
     }
 
     private void Start(params (string Name, string Value)[] settings) => Start(CapacityBytes, settings);
