@@ -11,6 +11,8 @@ namespace Sluice.Load.Cells;
 internal sealed class ClosedLoopWorkload : IWorkload
 {
     private const long RingBytes = 64 << 20;
+    private const long WarmTopicBytes = 512 << 20;
+    private const double WarmTopicSeconds = 2;
     private const int MostFetchFrames = 32;
     private const int FloorMisalignment = 1024;
 
@@ -43,13 +45,12 @@ internal sealed class ClosedLoopWorkload : IWorkload
 
     public void Warm(double seconds)
     {
-        int part = _cell.WarmRequests;
         // Reads everything once, because the floor creates its records when they are requested for the first time.
         if (_cell.IsFetch) _loop.RunEvenly(_fetchFrames * _cell.Connections);
         for (double done = 0; done < seconds;)
         {
             if (!_cell.IsFetch) RenewTopic();
-            done += _cell.IsCold ? _loop.RunEvenly(part) : _loop.Run(part);
+            done += WarmTopic(Math.Min(seconds - done, WarmTopicSeconds)).Seconds;
             // Warms up with the fixed rate, too, because that is what will be measured.
             if (_cell.Rate > 0 && done >= seconds) _loop.RunPaced(_cell.Rate, _cell.Rate);
             Clean();
@@ -92,6 +93,21 @@ internal sealed class ClosedLoopWorkload : IWorkload
     {
         _loop.Dispose();
         _topic?.Dispose();
+    }
+
+    // Deleting a topic takes about a second, so each gets several parts, but not so many that the system writes them to the disk.
+    private (long Count, double Seconds) WarmTopic(double seconds)
+    {
+        int part = _cell.WarmRequests;
+        long count = 0;
+        double done = 0;
+        do
+        {
+            done += _cell.IsCold ? _loop.RunEvenly(part) : _loop.Run(part);
+            count += part;
+        }
+        while (done < seconds && count * _cell.Bytes * _cell.Nodes < WarmTopicBytes);
+        return (count, done);
     }
 
     private void RenewTopic()

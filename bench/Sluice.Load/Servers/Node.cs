@@ -131,6 +131,9 @@ internal sealed class Node : IDisposable
         Kill();
         Started.TryRemove(this, out _);
         _process?.Dispose();
+        // Deleting thousands of logs waits for the disk, and uses only one core, if they take turns.
+        string[] logs = Directory.Exists(DataDirectory) ? Directory.GetDirectories(DataDirectory) : [];
+        Parallel.ForEach(logs, static log => Directory.Delete(log, recursive: true));
         if (_directory is not null) Directory.Delete(_directory, recursive: true);
     }
 

@@ -90,6 +90,8 @@ internal sealed class Server : IDisposable
     {
         // What the tool has started is deleted with its directory.
         if (Source.IsRunning && !HasEnded) Idle.Resize(default);
+        // Otherwise the others would be busy with a failover while the files of the first are deleted.
+        foreach (Node node in Nodes) node.Kill();
         foreach (Node node in Nodes) node.Dispose();
     }
 
