@@ -60,7 +60,7 @@ internal sealed class Comparison(Options options, Random random, TsvFile tsv, Ca
         while (true)
         {
             RunResult result = Meter.Measure(cell, workload, runs.Server!);
-            bool isRepeated = result.IsDisturbed && repeats > 0;
+            bool isRepeated = result.IsDisturbed && repeats > (cell.IsPaced ? runs.Dropped : 0);
             string cost = $"{Figures.Short(result.Cost)} {cell.Unit}, {Figures.Short(result.Seconds)} s";
             if (result.CompilingShare > 0) cost += $", compiling {Figures.Percent(result.CompilingShare)}";
             string others = $"others {Figures.Short(result.ForeignCores)}{(isRepeated ? ": dropped" : "")}";
@@ -72,7 +72,8 @@ internal sealed class Comparison(Options options, Random random, TsvFile tsv, Ca
                 return;
             }
             runs.Drop();
-            repeats--;
+            // Paced runs are disturbed more often, so each server has its own repeats there.
+            if (!cell.IsPaced) repeats--;
         }
     }
 

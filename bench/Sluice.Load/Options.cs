@@ -18,7 +18,7 @@ internal sealed class Options
           --warm S         seconds of warm-up per cell (3)           --tsv FILE     every run, tab-separated
           --warm NAME:S    the same for one server only              --chart FILE   an SVG chart of the summary
           --from FILE      measures nothing: the summary and the chart of an earlier --tsv. Cells of a second --from replace the first's
-          --repeats N      disturbed runs repeated per cell, at most (half of all)
+          --repeats N      disturbed runs repeated per cell, at most (half of all); per server in paced-16k and cluster-paced-16k
           --set KEY=VALUE  server setting; --set NAME:KEY=VALUE for one server only
           --rate N         records per second of the latency cell (1000)
           --dir DIR        where data goes (the system's temporary directory)       --seed N

@@ -24,6 +24,9 @@ internal abstract record Cell(string Name)
     /// <summary>True if the kernel's own threads write much to the disk. Their time can't be told from that of other programs.</summary>
     public bool KeepsDiskBusy { get; init; }
 
+    /// <summary>True if a run consists of <see cref="PacedSlices"/>.</summary>
+    public virtual bool IsPaced => false;
+
     /// <summary>What is counted, such as requests or connections.</summary>
     public string Counted { get; init; } = "req";
 

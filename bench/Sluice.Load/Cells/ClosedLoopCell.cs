@@ -42,6 +42,8 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     public override bool Includes(ServerKind kind) =>
         HasSchema ? kind == ServerKind.Sluice : kind != ServerKind.Floor || !(IsFlushed || HasTls);
 
+    public override bool IsPaced => Rate > 0;
+
     public override string Mode => IsFlushed ? FlushMode : HasTls ? "tls" : base.Mode;
 
     /// <summary>True if the cost is given per 100,000 requests, and false if it is given per GiB.</summary>

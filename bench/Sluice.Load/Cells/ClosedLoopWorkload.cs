@@ -1,5 +1,6 @@
 using Sluice.Load.Loops;
 using Sluice.Load.Measuring;
+using Sluice.Load.Reports;
 using Sluice.Load.Servers;
 using Sluice.Load.Wire;
 
@@ -13,6 +14,7 @@ internal sealed class ClosedLoopWorkload : IWorkload
     private const long RingBytes = 64 << 20;
     private const long WarmTopicBytes = 512 << 20;
     private const double WarmTopicSeconds = 2;
+    private const double MostExtraWarmTimes = 2.5;
     private const int MostFetchFrames = 32;
     private const int FloorMisalignment = 1024;
 
@@ -50,11 +52,10 @@ internal sealed class ClosedLoopWorkload : IWorkload
         for (double done = 0; done < seconds;)
         {
             if (!_cell.IsFetch) RenewTopic();
-            done += WarmTopic(Math.Min(seconds - done, WarmTopicSeconds)).Seconds;
-            // Warms up with the fixed rate, too, because that is what will be measured.
-            if (_cell.Rate > 0 && done >= seconds) _loop.RunPaced(_cell.Rate, _cell.Rate);
+            done += WarmTopic(Math.Min(seconds - done, WarmTopicSeconds));
             Clean();
         }
+        if (_cell.IsPaced) WarmPaced(seconds * MostExtraWarmTimes);
     }
 
     public void Prepare()
@@ -67,12 +68,8 @@ internal sealed class ClosedLoopWorkload : IWorkload
 
     public Sample Run()
     {
-        double seconds = _cell switch
-        {
-            { IsCold: true } => _loop.RunEvenly(_cell.Requests),
-            { Rate: > 0 } => _loop.RunPaced(_cell.Requests, _cell.Rate),
-            _ => _loop.Run(_cell.Requests),
-        };
+        if (_cell.IsPaced) return PacedSlices.Run(_cell, _server, _loop, _place.Directory);
+        double seconds = _cell.IsCold ? _loop.RunEvenly(_cell.Requests) : _loop.Run(_cell.Requests);
         return new Sample
         {
             Seconds = seconds,
@@ -95,8 +92,23 @@ internal sealed class ClosedLoopWorkload : IWorkload
         _topic?.Dispose();
     }
 
+    // The fixed rate takes other paths than full load does, and leaves more of the cores to Java's compilers.
+    private void WarmPaced(double mostSeconds)
+    {
+        JavaCompilers.RepeatUntilWarm(_server, mostSeconds, () =>
+        {
+            Prepare();
+            _loop.RunPaced(_cell.Requests, _cell.Rate);
+        });
+        Prepare();
+        double most = _cell.Requests / _loop.Run(_cell.Requests);
+        Progress.Say($"{_cell.Name}: {_server.Name} takes {Figures.Short(most)} requests a second without pacing");
+        _loop.RunPaced(_cell.Rate, _cell.Rate);
+        Clean();
+    }
+
     // Deleting a topic takes about a second, so each gets several parts, but not so many that the system writes them to the disk.
-    private (long Count, double Seconds) WarmTopic(double seconds)
+    private double WarmTopic(double seconds)
     {
         int part = _cell.WarmRequests;
         long count = 0;
@@ -107,7 +119,7 @@ internal sealed class ClosedLoopWorkload : IWorkload
             count += part;
         }
         while (done < seconds && count * _cell.Bytes * _cell.Nodes < WarmTopicBytes);
-        return (count, done);
+        return done;
     }
 
     private void RenewTopic()

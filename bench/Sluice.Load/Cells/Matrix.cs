@@ -13,7 +13,10 @@ internal static class Matrix
         new ClosedLoopCell("produce-1m", false, 1_000_000, 4, 2, 800),
         new ClosedLoopCell("produce-100b", false, 150 * 100, 8, 5, 32 << 10) { Title = "150 records of 100 bytes", RecordBytes = 100 },
         new ClosedLoopCell("schema-100b", false, 150 * 100, 8, 5, 32 << 10) { RecordBytes = 100, HasSchema = true },
-        new ClosedLoopCell("paced-16k", false, 16 << 10, 8, 5, 12_000) { Title = "16 KiB at 8,000/s", Rate = 8_000 },
+        new ClosedLoopCell("paced-16k", false, 16 << 10, 8, 5, 18_000)
+        {
+            Title = "16 KiB at 12,000/s", Rate = 12_000, WarmTimes = 2, AlsoUnit = "paused slices",
+        },
         .. KcatCell.All,
         new ClosedLoopCell("sustained-1m", false, 1_000_000, 4, 2, 4_300)
         {
@@ -77,9 +80,10 @@ internal static class Matrix
         // Three JVMs that share the cores compile for longer than the usual warm-up, so it has a least number of requests.
         new ClosedLoopCell("cluster-produce-1k", false, 1024, 9, 5, 10_000) { Nodes = 3, Partitions = 9, WarmRequests = 80_000 },
         new ClosedLoopCell("cluster-produce-16k", false, 16 << 10, 9, 5, 6 << 10) { Nodes = 3, Partitions = 9, WarmRequests = 12 << 10 },
-        new ClosedLoopCell("cluster-paced-16k", false, 16 << 10, 9, 5, 2_250)
+        new ClosedLoopCell("cluster-paced-16k", false, 16 << 10, 9, 5, 3_600)
         {
-            Title = "3 nodes: 16 KiB at 750/s", Nodes = 3, Partitions = 9, Rate = 750, WarmRequests = 6 << 10, WarmTimes = 7,
+            Title = "3 nodes: 16 KiB at 1,200/s", Nodes = 3, Partitions = 9, Rate = 1_200, WarmRequests = 6 << 10, WarmTimes = 7,
+            AlsoUnit = "paused slices",
         },
         new ClosedLoopCell("cluster-write-300", false, 1024, 1, 1, 1_000)
         {

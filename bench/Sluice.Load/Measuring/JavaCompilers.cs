@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using Sluice.Load.Reports;
 using Sluice.Load.Servers;
 
 namespace Sluice.Load.Measuring;
@@ -8,8 +10,27 @@ namespace Sluice.Load.Measuring;
 /// </summary>
 internal static class JavaCompilers
 {
+    private const double WarmShare = 0.1;
+    private const int WarmRounds = 2;
+
     public static double Seconds(IEnumerable<Node> nodes) =>
         nodes.SelectMany(node => Directory.EnumerateDirectories($"/proc/{node.ProcessId}/task")).Sum(SecondsIfCompiler);
+
+    /// <summary>Repeats work until Kafka has compiled little twice in a row, or the time is over. Others do nothing.</summary>
+    public static void RepeatUntilWarm(Server server, double mostSeconds, Action work)
+    {
+        if (server.Source.Kind != ServerKind.Kafka) return;
+        long start = Stopwatch.GetTimestamp();
+        for (int calm = 0; calm < WarmRounds && Stopwatch.GetElapsedTime(start).TotalSeconds < mostSeconds;)
+        {
+            ProcessReading all = ProcessReading.Of(server.Nodes);
+            double compiling = Seconds(server.Nodes);
+            work();
+            double share = (Seconds(server.Nodes) - compiling) / (ProcessReading.Of(server.Nodes) - all).Seconds;
+            Progress.Say($"{server.Name} warms, compiling {Figures.Percent(share)}");
+            calm = share < WarmShare ? calm + 1 : 0;
+        }
+    }
 
     private static double SecondsIfCompiler(string thread)
     {

@@ -16,6 +16,12 @@ internal sealed class LatencyHistogram
         _total++;
     }
 
+    public void Add(LatencyHistogram other)
+    {
+        for (int i = 0; i < _counts.Length; i++) _counts[i] += other._counts[i];
+        _total += other._total;
+    }
+
     public void Clear()
     {
         Array.Clear(_counts);

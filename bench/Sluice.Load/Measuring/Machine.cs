@@ -9,9 +9,6 @@ internal static class Machine
     /// <summary>If other programs use more cores than this, a run doesn't count.</summary>
     public const double MostForeignCores = 0.4;
 
-    /// <summary>If the machine stands still for more than this part of a run, its pause is the p99 of requests at a fixed rate.</summary>
-    public const double MostStolenShare = 0.01;
-
     private const int SampleMs = 200;
     private const int StealColumn = 8;
 
@@ -22,8 +19,8 @@ internal static class Machine
     /// <summary>The CPU seconds that were used on all cores, including those that the hypervisor gave to others.</summary>
     public static double BusySeconds() => SumSeconds(1, 2, 3, 6, 7, StealColumn);
 
-    /// <summary>The seconds in which the hypervisor has kept an average core waiting.</summary>
-    public static double StolenSeconds() => SumSeconds(StealColumn) / Environment.ProcessorCount;
+    /// <summary>The seconds in which the hypervisor has kept cores waiting, added up.</summary>
+    public static double StolenSeconds() => SumSeconds(StealColumn);
 
     /// <summary>Waits for a moment until other programs are less busy. If they stay busy, the run won't count.</summary>
     public static void AwaitQuiet(double mostSeconds)

@@ -24,13 +24,14 @@ internal static class Meter
         long start = System.Diagnostics.Stopwatch.GetTimestamp();
         Sample sample = workload.Run();
         double seconds = System.Diagnostics.Stopwatch.GetElapsedTime(start).TotalSeconds;
-        bool wasPaused = cell is ClosedLoopCell { Rate: > 0 } && Machine.StolenSeconds() - stolen > Machine.MostStolenShare * seconds;
+        // A paced run leaves out the pauses of the machine by itself.
+        stolen = cell.IsPaced ? Machine.StolenSeconds() - stolen : 0;
         exact = sample.Server?.Cpu.Seconds ?? ExactSeconds(nodes) - exact;
         double load = (ProcessReading.Of(Environment.ProcessId) - self).Seconds + sample.LoadSeconds;
         ServerReading reading = sample.Server ?? ServerReading.Since(cpu, nodes) with { AllocatedBytes = Allocated(server) - allocated };
         busy = Machine.BusySeconds() - busy;
         compiling = sample.Server is null ? Math.Clamp(JavaCompilers.Seconds(nodes) - compiling, 0, exact) : 0;
-        double foreign = Math.Max(0, (busy - reading.Cpu.Seconds - load) / seconds);
+        double foreign = Math.Max(0, (busy - stolen - reading.Cpu.Seconds - load) / seconds);
         var result = new RunResult
         {
             Cost = sample.Cost ?? cell.Cost(exact - compiling, sample),
@@ -48,7 +49,7 @@ internal static class Meter
             WritebackMiB = MemoryReading.WritebackMiB(),
             LoadCores = load / seconds,
             ForeignCores = foreign,
-            IsDisturbed = wasPaused || (foreign > Machine.MostForeignCores && !cell.KeepsDiskBusy),
+            IsDisturbed = sample.WasPaused || (foreign > Machine.MostForeignCores && !cell.KeepsDiskBusy),
         };
         workload.Clean();
         return result;

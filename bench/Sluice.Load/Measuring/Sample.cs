@@ -15,7 +15,7 @@ internal sealed record Sample
     /// <summary>The latencies in microseconds, or null if they don't matter.</summary>
     public LatencyHistogram? Latencies { get; init; }
 
-    /// <summary>The cost, for cells that don't measure CPU seconds.</summary>
+    /// <summary>The cost, for cells that don't measure the CPU seconds of the whole run.</summary>
     public double? Cost { get; init; }
 
     /// <summary>An additional result, which is named by <see cref="Cells.Cell.AlsoUnit"/>.</summary>
@@ -23,6 +23,9 @@ internal sealed record Sample
 
     /// <summary>The CPU seconds of other programs that sent the load.</summary>
     public double LoadSeconds { get; init; }
+
+    /// <summary>True if the latencies include a time in which the machine stood still.</summary>
+    public bool WasPaused { get; init; }
 
     /// <summary>The resources that the server used, if it ended before the run did.</summary>
     public ServerReading? Server { get; init; }
