@@ -12,6 +12,7 @@ internal sealed class ProductionWorkload : IWorkload
     private const int BatchRecords = 200;
     private const int BacklogPartitions = 12;
     private const int WarmFactor = 10;
+    private const double MostExtraWarmTimes = 1.25;
 
     private readonly ProductionCell _cell;
     private readonly Server _server;
@@ -20,7 +21,7 @@ internal sealed class ProductionWorkload : IWorkload
     private readonly string _backlog;
     private readonly KafkaClient _client;
     private readonly PacedProducers _producers;
-    private readonly GroupReader[] _readers;
+    private readonly List<GroupReader> _readers = [];
     private readonly GroupReader _backlogReader;
 
     public ProductionWorkload(ProductionCell cell, Server server, RunPlace place)
@@ -33,11 +34,9 @@ internal sealed class ProductionWorkload : IWorkload
             admin.Allow(SecureListener.User, AclOperation.Read, AclResourceType.Topic, "load-");
             admin.Allow(SecureListener.User, AclOperation.Read, AclResourceType.Group, "load-");
         }
-        server.Topics.Create([_live], cell.Partitions);
         server.Topics.Create([_backlog], BacklogPartitions);
         _client = new KafkaClient(SecureListener.CreateClientConfig(server));
         _producers = new PacedProducers(_client, count: 4);
-        _readers = [new GroupReader(_client, "load-first", _live), new GroupReader(_client, "load-second", _live)];
         _backlogReader = new GroupReader(_client, "load-late", _backlog);
     }
 
@@ -48,12 +47,17 @@ internal sealed class ProductionWorkload : IWorkload
     public void Warm(double seconds)
     {
         int rate = _cell.BatchesPerSecond * WarmFactor;
+        WarmFewPartitions(new Pace(4 * rate, BatchRecords: 2, 2 * rate), seconds * 2 / 3);
+        _server.Topics.Create([_live], _cell.Partitions);
+        _readers.Add(new GroupReader(_client, "load-first", _live));
+        _readers.Add(new GroupReader(_client, "load-second", _live));
         _producers.Send(_backlog, BacklogPartitions, new Pace(BacklogBatches, BatchRecords, rate));
         _backlogReader.Read(BacklogBatches * BatchRecords, overSeconds: 0, latencies: null);
         // Many small batches make Java compile its code sooner.
-        for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start).TotalSeconds < seconds;)
+        for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start).TotalSeconds < seconds / 3;)
             Exchange(new Pace(2 * rate, BatchRecords / WarmFactor, rate), new LatencyHistogram());
         Exchange(new Pace(2 * _cell.BatchesPerSecond, BatchRecords, _cell.BatchesPerSecond), new LatencyHistogram());
+        JavaCompilers.RepeatUntilWarm(_server, seconds * MostExtraWarmTimes, () => Run());
     }
 
     public void Prepare()
@@ -89,6 +93,20 @@ internal sealed class ProductionWorkload : IWorkload
 
     private static Task Begin(Action work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    // Java compiles what was called often. Kafka's fetches visit all partitions, so it serves many more requests while there are few.
+    private void WarmFewPartitions(Pace pace, double seconds)
+    {
+        string topic = _place.NextTopic();
+        _server.Topics.Create([topic], _cell.Nodes);
+        using var reader = new GroupReader(_client, "load-warm", topic);
+        for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start).TotalSeconds < seconds;)
+        {
+            Task reading = Begin(() => reader.Read(pace.Batches * pace.BatchRecords, overSeconds: 0, latencies: null));
+            _producers.Send(topic, _cell.Nodes, pace);
+            reading.GetAwaiter().GetResult();
+        }
+    }
 
     private void Exchange(Pace pace, LatencyHistogram deliveries)
     {
