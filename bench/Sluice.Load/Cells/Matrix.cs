@@ -18,6 +18,7 @@ internal static class Matrix
             Title = "16 KiB at 12,000/s", Rate = 12_000, WarmTimes = 2, AlsoUnit = "paused slices",
         },
         .. KcatCell.All,
+        .. JavaProducerCell.All,
         new ClosedLoopCell("sustained-1m", false, 1_000_000, 4, 2, 4_300)
         {
             Title = "1 MB batches, 4 GiB on end", WarmRequests = 400, WarmTimes = 0.5, KeepsDiskBusy = true,
