@@ -10,6 +10,9 @@ namespace Sluice.Load.Cells;
 /// </summary>
 internal sealed record ManyPartitionsCell(string Name, int Topics, int PartitionsPerTopic) : Cell(Name)
 {
+    /// <summary>True if the files are removed from the page cache before each start.</summary>
+    public bool IsCold { get; init; }
+
     public override string Unit => "s to start";
 
     // The cell stops and starts its server, so it shares it with no other.
@@ -39,6 +42,11 @@ internal sealed record ManyPartitionsCell(string Name, int Topics, int Partition
             server.Topics.Create(_topics, cell.PartitionsPerTopic);
             _written = Partitions;
             server.Node.StopInOrder();
+        }
+
+        public void Prepare()
+        {
+            if (cell.IsCold) LogCache.Drop(server);
         }
 
         public Sample Run()

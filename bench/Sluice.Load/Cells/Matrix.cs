@@ -118,5 +118,9 @@ internal static class Matrix
         {
             Title = "50,000 partitions", AlsoUnit = "s to stop", MostPairs = 3, KeepsDiskBusy = true, Smaller = "node-5k",
         },
+        new ManyPartitionsCell("node-cold-50k", Topics: 50, PartitionsPerTopic: 1_000)
+        {
+            IsCold = true, AlsoUnit = "s to stop", MostPairs = 3, KeepsDiskBusy = true,
+        },
     ];
 }

@@ -3,14 +3,23 @@ using Sluice.Load.Servers;
 
 namespace Sluice.Load.Measuring;
 
-/// <summary>Removes the logs of a topic from the page cache. They are flushed first, because otherwise they would stay in it.</summary>
+/// <summary>Removes files of a server from the page cache. They are flushed first, because otherwise they would stay in it.</summary>
 internal static class LogCache
 {
-    public static void Drop(Server server, string topic)
+    /// <summary>Drops the records of a topic.</summary>
+    public static void Drop(Server server, string topic) => DropFiles(server.Nodes
+        .SelectMany(node => Directory.EnumerateDirectories(DataOf(node), $"{topic}-*"))
+        .SelectMany(folder => Directory.EnumerateFiles(folder, "*.log")));
+
+    /// <summary>Drops the pages of all files. The system still remembers their folders and inodes.</summary>
+    public static void Drop(Server server) =>
+        DropFiles(server.Nodes.SelectMany(node => Directory.EnumerateFiles(DataOf(node), "*", SearchOption.AllDirectories)));
+
+    private static string DataOf(Node node) => node.DataDirectory ?? throw new NotSupportedException("whose logs are where is not known");
+
+    private static void DropFiles(IEnumerable<string> paths)
     {
-        IEnumerable<string> folders = server.Nodes.SelectMany(node => Directory.EnumerateDirectories(
-            node.DataDirectory ?? throw new NotSupportedException("whose logs are where is not known"), $"{topic}-*"));
-        foreach (string path in folders.SelectMany(folder => Directory.EnumerateFiles(folder, "*.log")))
+        foreach (string path in paths)
         {
             SysResult opened = FileCalls.Open(path, OpenFlags.ReadOnly);
             // The file was deleted meanwhile.
