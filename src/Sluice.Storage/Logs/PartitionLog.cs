@@ -275,7 +275,10 @@ public sealed partial class PartitionLog : IDisposable
     }
 
     /// <summary>Writer: removes the segments that retention no longer keeps, and returns their number for each reason.</summary>
-    public RetentionCounts DeleteOldSegments(long nowMs, bool isFollower = false) =>
+    public RetentionCounts DeleteOldSegments(long nowMs) => DeleteOldSegments(nowMs, isFollower: false);
+
+    /// <summary>The same for a replica that may follow. In a tiered log, a follower leaves the log start to its leader.</summary>
+    public RetentionCounts DeleteOldSegments(long nowMs, bool isFollower) =>
         _state.IsClosed ? default : LogRetention.DeleteOldSegments(_state, nowMs, isFollower);
 
     /// <summary>True if a timestamp in the future keeps <c>retention.ms</c> from deleting the first segment. For any lane.</summary>

@@ -198,7 +198,8 @@ public sealed class DamagedStartTests
         log.TruncateTo(0, _cluster.Nodes.NowMs);
         using (SegmentCheck survey = log.Repair(repair => repair.BeginSurvey(_cluster.Nodes.NowMs))!) survey.Step(int.MaxValue);
 
-        _cluster.Write(1);
+        Assert.Equal(0, _cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("next"), acks: 1).ErrorCode);
+        _cluster.WaitFor(() => log.LogEndOffset == 4);
         Assert.Equal(Read(_cluster.Leader(), 0), Read(harmed, 0));
     }
 }

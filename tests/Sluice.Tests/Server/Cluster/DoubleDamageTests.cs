@@ -19,8 +19,8 @@ public sealed class DoubleDamageTests
     {
         var cluster = new DamagedCluster();
         WriteAborted(cluster);
-        if (isSealed) cluster.Roll();
         Assert.Equal(0, cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
+        if (isSealed) cluster.Roll();
         SteppedMember harmed = cluster.Replicas[0];
 
         cluster.Restart(harmed, () =>
