@@ -15,6 +15,9 @@ internal sealed class RecordWalk : IDisposable
     /// <summary>The records of the last call. They may begin before the offset that was asked for.</summary>
     public List<FoundRecord> Found { get; } = [];
 
+    /// <summary>The uncommitted offsets whose loss the simulation has accepted.</summary>
+    public List<(string Partition, long FirstOffset, long EndOffset)> GivenUp { get; } = [];
+
     /// <summary>The offset behind the last batch of the last call, or the one that was asked for if there was none.</summary>
     public long NextOffset { get; private set; }
 
@@ -54,13 +57,23 @@ internal sealed class RecordWalk : IDisposable
                     $"{partition}: {header.PartitionLeaderEpoch} after {epoch} at {header.BaseOffset}");
             }
             epoch = header.PartitionLeaderEpoch;
-            ReadBatch(partition, batch, mayHaveGaps);
+            if (mayHaveGaps || header.RecordCount > 0 || !TryReadGivenUp(partition, header)) ReadBatch(partition, batch, mayHaveGaps);
         }
     }
 
     public void Dispose() => _scratch.Dispose();
 
     private static bool Follows(long offset, long next, bool mayHaveGaps) => offset == next || (offset > next && mayHaveGaps);
+
+    /// <summary>Each offset counts as a value that nobody has written, so that no acknowledged one may be there.</summary>
+    private bool TryReadGivenUp(string partition, RecordBatchHeader header)
+    {
+        if (!GivenUp.Exists(one => one.Partition == partition && one.FirstOffset <= header.BaseOffset && header.LastOffset < one.EndOffset))
+            return false;
+        for (long offset = header.BaseOffset; offset < header.NextOffset; offset++)
+            Found.Add(new FoundRecord(offset, long.MaxValue - offset, -1, -1, -1));
+        return true;
+    }
 
     private void ReadBatch(string partition, RecordBatchView batch, bool mayHaveGaps)
     {

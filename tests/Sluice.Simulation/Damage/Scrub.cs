@@ -51,6 +51,7 @@ internal sealed class Scrub(ClusterWorld world, LossGuard guard, ProcessFaults p
                 long end = log.Damage[^1].EndOffset;
                 if (end <= log.HighWatermark || others.Any(one => one.LogEndOffset >= end)) continue;
                 world.Trace.Add($"the uncopied end of {log.Partition} on {broker.Id} is given up");
+                world.Records.GivenUp.Add(($"{log.Partition}", log.HighWatermark, end));
                 broker.Broker!.Repairs.AcceptLoss(broker.Broker.View.Topics.Find(log.Partition.Topic)![log.Partition.Partition]!);
             }
         }
