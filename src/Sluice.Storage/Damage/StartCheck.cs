@@ -3,6 +3,7 @@ using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Damage;
@@ -205,12 +206,19 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
             LogSegment segment = state.Segments[i];
             using FileLease file = segment.Log.Acquire();
             using var batches = new BatchStream(file, 0, segment.SizeBytes, checkSums: true);
-            (bool hasMarker, int soundBytes) = (false, 0);
-            for (; batches.MoveNext(); soundBytes = batches.Current.End)
+            (bool hasMarker, bool isOrdered, int soundBytes, long next) = (false, true, 0, segment.BaseOffset);
+            while (batches.MoveNext())
+            {
                 hasMarker |= RecordBatchHeader.TryRead(batches.Beginning, out RecordBatchHeader header) && header.IsControl;
+                isOrdered &= batches.Current.BaseOffset >= next;
+                (soundBytes, next) = (batches.Current.End, batches.Current.LastOffset + 1);
+            }
 
-            // The index of a damaged segment may know more than its batches.
-            segment.HasWrongAborted = hasMarker && soundBytes == segment.SizeBytes;
+            // An index may know more than a replay that lacks batches, or the producers before them.
+            if (!hasMarker || soundBytes < segment.SizeBytes) continue;
+            bool isWhole = isOrdered && next == state.Segments.EndOffset(i, opening.RecoveryPoint);
+            segment.HasWrongAborted = segment.Aborted.Entries.Count == 0
+                || (isWhole && (segment.BaseOffset == 0 || ProducerSnapshots.IsValid(state, segment.BaseOffset)));
         }
     }
 
