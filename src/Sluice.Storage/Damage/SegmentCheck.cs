@@ -36,7 +36,7 @@ public sealed class SegmentCheck : IDisposable
             SoundBatches batches = _batches ??= Open();
             long end = BytesRead + maxBytes;
             batches.StopAt(end);
-            while (batches.MoveNext() && (_isSurvey || batches.Faults.Count == 0))
+            while (batches.MoveNext() && (_isSurvey || batches.Faults.Count == 0 || _segment.Segment.Health == SegmentHealth.Faulty))
             {
                 _indexes?.Add(batches.Current);
                 _offsetSum += (uint)batches.Current.LastOffset;
@@ -83,5 +83,6 @@ public sealed class SegmentCheck : IDisposable
         if (_isSurvey) _segment.State.Damage.OnSurveyed(_segment, batches, isSound);
         else if (!isSound && _segment.Segment.Health == SegmentHealth.Sound) _segment.State.Damage.Suspect(_segment.Segment);
         else if (_segment.Segment.Health == SegmentHealth.Sound) _segment.Segment.Sound.Add(batches.Run);
+        else if (!batches.Faults.SequenceEqual(_segment.Segment.Faults)) _segment.State.Damage.Suspect(_segment.Segment);
     }
 }

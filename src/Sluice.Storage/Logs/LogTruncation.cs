@@ -39,6 +39,7 @@ internal static class LogTruncation
             {
                 dropped = state.Segments.TakeFrom(last + 1);
                 segment.ApplyCut(cut);
+                if (end == segment.BaseOffset && segment.Aborted.Entries.Count == 0) segment.HasWrongAborted = false;
                 segment.MustReachEnd = endsInDamage;
                 if (endsInDamage) state.Damage.DoubtProducers(segment.BaseOffset);
                 if (segment.Health != SegmentHealth.Sound) state.Damage.Suspect(segment); // its damage may be gone

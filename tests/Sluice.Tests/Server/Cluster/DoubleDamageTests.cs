@@ -7,7 +7,7 @@ using static Sluice.Tests.Server.Cluster.DamagedCluster;
 
 namespace Sluice.Tests.Server.Cluster;
 
-/// <summary>A file is lost together with the inventory that would have shown the loss.</summary>
+/// <summary>A second fault hides the first, or stands in the way of its repair.</summary>
 public sealed class DoubleDamageTests
 {
     private const string Inventory = $"{Folder}/{InventoryFile.Name}";
@@ -69,6 +69,39 @@ public sealed class DoubleDamageTests
 
         cluster.WaitUntilSound();
         Assert.Equal(0, member.Broker!.Repairs.FetchedBytes);
+    }
+
+    [Fact]
+    public void A_segment_that_a_truncation_has_emptied_does_not_miss_its_transaction_index()
+    {
+        var cluster = new DamagedCluster();
+        WriteAborted(cluster);
+        cluster.Roll();
+        Array.ForEach(cluster.Replicas, cluster.Stop);
+        SteppedMember harmed = cluster.Replicas[0];
+        DeleteSegment(harmed, 0);
+        cluster.Start(harmed);
+
+        Replica(harmed).Log!.TruncateTo(0, cluster.Nodes.NowMs);
+
+        cluster.WaitFor(() => !Replica(harmed).Log!.NeedsRepair);
+    }
+
+    [Fact]
+    public void A_scrub_finds_more_damage_in_a_segment_that_waits_for_its_repair()
+    {
+        var cluster = new DamagedCluster(replicas: 1);
+        cluster.Write(8);
+        SteppedMember harmed = cluster.Leader();
+
+        foreach (int offset in (int[])[1, 3])
+        {
+            Flip(harmed, offset);
+            using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(0)!) check.Step(int.MaxValue);
+            cluster.Pass(20_000);
+        }
+
+        Assert.Contains(new DamagedRange(3, 4, IsCertain: true), Replica(harmed).Log!.Damage);
     }
 
     /// <summary>The lag keeps the cleaner from merging the segments.</summary>
