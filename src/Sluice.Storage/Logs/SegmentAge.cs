@@ -35,15 +35,17 @@ internal static class SegmentAge
     {
         long largestMs = segment.LargestTimestampMs();
         if (limitMs < 0 || nowMs - largestMs < limitMs) return largestMs;
+        bool isWhole = !segment.MustReachEnd;
         try
         {
             if (!segment.ConfirmLargestTimestamp()) state.WrongTimeIndexes.Add(segment.BaseOffset);
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {
-            // Somebody has deleted the file, so there are no records to protect.
+            isWhole = false;
         }
 
-        return segment.LargestTimestampMs();
+        // Other replicas may have the batches that are missing here, and would follow this log's start. The file's time stands in for them.
+        return isWhole ? segment.LargestTimestampMs() : Math.Max(segment.LargestTimestampMs(), segment.ModifiedMs);
     }
 }

@@ -55,6 +55,37 @@ public sealed class TimeIndexDamageTests
         Assert.Equal(0, fixture.Log.LogStartOffset);
     }
 
+    [Theory]
+    [InlineData("deleted")]
+    [InlineData("shortened")]
+    [InlineData("shortened before the start")]
+    public void Retention_does_not_believe_a_time_index_whose_batches_are_missing(string damage)
+    {
+        using var fixture = new LogFixture(Settings, new MemoryDisk(new ManualTimeProvider(Now)));
+        Sluice.Storage.Damage.InventoryId.Establish(fixture.Directory);
+        fixture.AppendOk(new Batch { TimestampMs = Now - (2 * LimitMs) });
+        long firstBytes = fixture.Log.SizeBytes;
+        fixture.AppendOk(new Batch { TimestampMs = Now });
+        fixture.Log.Roll(Now);
+        fixture.Log.Close(clean: true);
+        byte[] times = fixture.File(0, SegmentFiles.TimeIndex);
+        times[^10] = 0;
+        fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.TimeIndex), times);
+        string path = SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log);
+        if (damage == "shortened before the start") Shorten();
+        fixture.Open(clean: true, recoveryPoint: 2, highWatermark: 2);
+        if (damage == "shortened") Shorten();
+        if (damage == "deleted") fixture.Disk.DeleteFile(path);
+
+        fixture.Log.DeleteOldSegments(Now);
+
+        Assert.Equal(0, fixture.Log.LogStartOffset);
+        fixture.Log.DeleteOldSegments(Now + (2 * LimitMs));
+        Assert.Equal(2, fixture.Log.LogStartOffset);
+
+        void Shorten() => fixture.WriteFile(path, fixture.File(0, SegmentFiles.Log)[..(int)firstBytes]);
+    }
+
     [Fact]
     public void Compaction_waits_for_young_records_although_the_time_index_is_damaged()
     {
