@@ -145,6 +145,7 @@ public sealed class SegmentRebuild : IDisposable
             bool hasOtherOffsets = (_old.Segment.Listed?.OffsetSum ?? _old.Segment.OffsetSum) is { } sum && sum != files.Segment.OffsetSum;
             DoubtCompaction(isSame: !hasOtherOffsets && files.Segment.SizeBytes == (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes));
             KeepReplaysFromDeleted();
+            ForgetUnacknowledged();
             if (!ProducerSnapshots.IsValid(state, _doneTo)) ProducerSnapshots.Write(state, _doneTo, _producers);
             if (_doneTo < EndOffset) LogRepair.SplitAt(state, _doneTo, nowMs);
             SegmentSwap.TryReplace(state, [_old.Segment], files);
@@ -211,6 +212,19 @@ public sealed class SegmentRebuild : IDisposable
             ProducerSnapshots.Delete(state, offset);
         if (ProducerSnapshots.IsValid(state, _doneTo)) return;
         using (state.Lock.EnterScope()) state.Damage.DoubtProducers(_old.BaseOffset);
+        state.Inventory.SaveDamage();
+    }
+
+    /// <summary>A producer repeats a batch that was never committed. If that was given up, it must not count as a duplicate.</summary>
+    private void ForgetUnacknowledged()
+    {
+        LogState state = _old.State;
+        using (state.Lock.EnterScope())
+        {
+            if (!Lost.Exists(lost => lost.EndOffset > state.HighWatermark)) return;
+            state.Damage.DoubtProducers(_old.BaseOffset);
+        }
+
         state.Inventory.SaveDamage();
     }
 

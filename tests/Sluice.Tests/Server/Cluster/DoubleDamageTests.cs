@@ -104,6 +104,26 @@ public sealed class DoubleDamageTests
         Assert.Contains(new DamagedRange(3, 4, IsCertain: true), Replica(harmed).Log!.Damage);
     }
 
+    [Fact]
+    public void A_batch_that_was_given_up_before_anybody_had_copied_it_is_written_when_it_comes_again()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(3);
+        SteppedMember leader = cluster.Replicas[0];
+        Array.ForEach(cluster.Replicas[1..], cluster.Stop);
+        byte[] batch = Batches.Idempotent(7, 0, 0, "x");
+        Assert.Equal(3, leader.Connect().Produce(Topic, 0, batch, acks: 1).BaseOffset);
+        Flip(leader, 3);
+        using (SegmentCheck check = Replica(leader).Log!.BeginCheck(0)!) check.Step(int.MaxValue);
+        Array.ForEach(cluster.Replicas[1..], cluster.Start);
+        cluster.WaitFor(() => Replica(leader).IsBeyondRepair);
+
+        leader.Broker!.Repairs.AcceptLoss(Replica(leader));
+
+        cluster.WaitUntilSound();
+        Assert.Equal(4, cluster.Leader().Connect().Produce(Topic, 0, batch).BaseOffset);
+    }
+
     /// <summary>The lag keeps the cleaner from merging the segments.</summary>
     private static DamagedCluster WriteKeys()
     {
