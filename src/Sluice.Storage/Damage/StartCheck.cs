@@ -1,6 +1,7 @@
 using Sluice.Protocol.Records;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Epochs;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
@@ -38,7 +39,10 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
         && !asLeft.Any(static entry => InventoryScope.Of(entry.Name) is not null);
 
     /// <summary>Returns false if the checkpoint of leader epochs is not what the last run has left.</summary>
-    public bool AreEpochsRight() => Closed is not { } closed || closed.EpochSum == InventoryFile.SumOf(state.Epochs.Entries);
+    public bool AreEpochsRight() => Closed is { } closed
+        ? closed.EpochSum == InventoryFile.SumOf(state.Epochs.Entries)
+        : !(state.Damage.IsTracked && state.Directory.HadInventories
+            && EpochReplay.Contradicts(state, _file.Epochs.EndOffset, RecoveryPoint));
 
     /// <summary>Before the recovery: corrects the leader epochs. Returns the offset below which they are certain.</summary>
     public long CorrectEpochs(bool areGuessed)

@@ -1,4 +1,5 @@
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 
@@ -55,6 +56,35 @@ internal static class EpochReplay
         state.Epochs.TruncateFromEnd(start);
         state.Epochs.Assign(epoch, start);
         state.Damage.Suspect(state.Segments[Math.Max(0, state.Segments.FloorIndex(start))]);
+    }
+
+    /// <summary>
+    /// Returns true if many batches in a row contradict the checkpoint, in the segments where epochs meet between two offsets. Usually
+    /// the inventory vouches for all flushed epochs, so that nothing is read. But a power cut can take its last lines.
+    /// </summary>
+    public static bool Contradicts(LogState state, long firstOffset, long endOffset)
+    {
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        int next = 0;
+        foreach (EpochEntry entry in state.Epochs.Entries)
+        {
+            if (entry.StartOffset < firstOffset || entry.StartOffset >= endOffset || entry == state.Epochs.Entries[0]) continue;
+            int last = state.Segments.FloorIndex(entry.StartOffset);
+            for (next = Math.Max(next, state.Segments.FloorIndex(entry.StartOffset - 1)); next <= last; next++)
+            {
+                using FileLease file = state.Segments[next].Log.Acquire();
+                var scan = new BatchScan(file, 0, state.Segments[next].SizeBytes, buffer);
+                for (int odd = 0; scan.MoveNext();)
+                {
+                    if (scan.Current.LastOffset >= endOffset) continue;
+                    (int known, int found) = (state.Epochs.EpochAt(scan.Current.LastOffset), scan.Current.LeaderEpoch);
+                    odd = known < 0 || found < 0 || known == found ? 0 : odd + 1;
+                    if (odd == SoundBatches.ManyOdd) return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Returns the epoch of the first batch of a segment, or −1.</summary>

@@ -307,6 +307,21 @@ public sealed class DamagedEpochTests
     }
 
     [Fact]
+    public void Many_batches_outvote_a_checkpoint_for_which_no_inventory_vouches()
+    {
+        DamagedCluster cluster = WriteInTwoEpochs();
+        SteppedMember harmed = cluster.Replicas.First(one => one != cluster.Leader());
+        cluster.Restart(harmed, static () => { });
+        harmed.Kill();
+        harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
+        Replace(harmed, Epochs, " 7\n", " 1\n");
+
+        cluster.Start(harmed);
+
+        Assert.Equal(0, Replica(harmed).Log!.EpochAt(4));
+    }
+
+    [Fact]
     public void A_truncation_leaves_the_epochs_before_it_in_the_inventory()
     {
         DamagedCluster cluster = WriteInTwoEpochs();

@@ -69,7 +69,7 @@ public sealed class TimeIndexDamageTests
         fixture.Log.Roll(Now);
         fixture.Log.Close(clean: true);
         byte[] times = fixture.File(0, SegmentFiles.TimeIndex);
-        times[^10] = 0;
+        times[^7] ^= 0x08;
         fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.TimeIndex), times);
         string path = SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log);
         if (damage == "shortened before the start") Shorten();
