@@ -1,3 +1,4 @@
+using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Segments;
 
@@ -35,7 +36,7 @@ internal static class SegmentAge
     {
         long largestMs = segment.LargestTimestampMs();
         if (limitMs < 0 || nowMs - largestMs < limitMs) return largestMs;
-        bool isWhole = !segment.MustReachEnd;
+        bool isWhole = segment is { MustReachEnd: false, Health: SegmentHealth.Sound };
         try
         {
             if (!segment.ConfirmLargestTimestamp()) state.WrongTimeIndexes.Add(segment.BaseOffset);

@@ -35,11 +35,13 @@ internal sealed partial class LogSegment
         if (_isTimestampConfirmed) return true;
         LoadTimestamps();
         using var lease = Log.Acquire();
-        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
-        var scan = new BatchScan(lease, Math.Clamp(Offsets.PositionFor(_offsetOfMaxTimestamp), 0, SizeBytes), SizeBytes, buffer);
-        long foundMs = -1;
-        while (scan.MoveNext()) foundMs = Math.Max(foundMs, scan.Current.MaxTimestampMs);
-        if (foundMs != _maxTimestampMs || scan.Position != SizeBytes)
+        (long foundMs, int end) = (-1, Math.Clamp(Offsets.PositionFor(_offsetOfMaxTimestamp), 0, SizeBytes));
+        using (var last = new BatchStream(lease, end, SizeBytes, checkSums: true))
+        {
+            while (last.MoveNext()) (foundMs, end) = (Math.Max(foundMs, last.Current.MaxTimestampMs), last.Current.End);
+        }
+
+        if (foundMs != _maxTimestampMs || end != SizeBytes)
         {
             // The damage may also be in a batch. Its timestamp must not keep the segment for ever, so the file's time stands in for it.
             using var batches = new SegmentBatches(lease, BaseOffset, 0, SizeBytes, checkSums: true)

@@ -86,6 +86,27 @@ public sealed class TimeIndexDamageTests
         void Shorten() => fixture.WriteFile(path, fixture.File(0, SegmentFiles.Log)[..(int)firstBytes]);
     }
 
+    [Theory]
+    [InlineData(SegmentFiles.TimeIndex)]
+    [InlineData(SegmentFiles.OffsetIndex)]
+    public void Retention_keeps_a_segment_whose_young_timestamp_is_damaged_while_an_index_is_lost(string index)
+    {
+        using var fixture = new LogFixture(Settings, new MemoryDisk(new ManualTimeProvider(Now)));
+        fixture.AppendOk(new Batch { TimestampMs = Now - (2 * LimitMs) });
+        int second = (int)fixture.Log.SizeBytes;
+        fixture.AppendOk(new Batch { TimestampMs = Now });
+        fixture.Log.Roll(Now);
+        fixture.Log.Close(clean: true);
+        fixture.Disk.DeleteFile(SegmentFiles.Path(fixture.Path, 0, index));
+        if (index == SegmentFiles.TimeIndex) fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, index), []);
+        fixture.Memory.FlipBit(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log), second + 40, 3);
+        fixture.Open(clean: true, recoveryPoint: 2, highWatermark: 2);
+
+        fixture.Log.DeleteOldSegments(Now);
+
+        Assert.Equal(0, fixture.Log.LogStartOffset);
+    }
+
     [Fact]
     public void Compaction_waits_for_young_records_although_the_time_index_is_damaged()
     {
