@@ -52,6 +52,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         for (int i = state.Segments.Count - 2; i > 0; i--)
         {
             if (state.Segments[i] is not ({ SizeBytes: 0, Listed: null } or { SizeBytes: RecordBatchHeader.Size })) continue;
+            if (IsListedBorder(i)) continue;
             if (state.Segments[i - 1].TryReadNextOffset(out long end) && end > state.Segments[i].BaseOffset) state.DeleteSegment(i);
         }
     }
@@ -69,11 +70,15 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             bool isInIndex = Math.Max(before.Offsets.Last().Offset, before.Times.Last().Offset) >= baseOffset;
 
             // An ordinary start must not open the log files of all segments. One that is put back alone has no indexes.
-            if (!isInIndex && state.Segments[i].HasItsIndexes()) continue;
+            if ((!isInIndex && state.Segments[i].HasItsIndexes()) || IsListedBorder(i)) continue;
             if (!before.TryReadNextOffset(out long end) || end <= baseOffset || end > state.Segments.Active.BaseOffset) continue;
             if (isInIndex || before.ReadEndBeforeLastBatch() >= baseOffset) Remove(i--, 1, RecoveryLossKind.Covered);
         }
     }
+
+    /// <summary>True if the inventory says that the segment before ends where this one begins. Then an overlap is damage.</summary>
+    private bool IsListedBorder(int index) => state.Segments[index - 1] is { Listed: { } listed } before
+        && before.SizeBytes <= listed.SizeBytes && listed.EndOffset == state.Segments[index].BaseOffset;
 
     private void Recover()
     {

@@ -124,6 +124,22 @@ public sealed class DoubleDamageTests
         Assert.Equal(4, cluster.Leader().Connect().Produce(Topic, 0, batch).BaseOffset);
     }
 
+    [Fact]
+    public void A_segment_stays_although_a_batch_and_an_index_before_it_seem_to_reach_into_it()
+    {
+        DamagedCluster cluster = WriteKeys();
+        SteppedMember harmed = cluster.Replicas[1];
+
+        cluster.Restart(harmed, () =>
+        {
+            Flip(harmed, 4, position: 7);
+            harmed.Disk.FlipBit(PathOf(0, SegmentFiles.TimeIndex), 11, 3);
+        });
+
+        cluster.WaitUntilSound();
+        cluster.AssertServesAll(harmed);
+    }
+
     /// <summary>The lag keeps the cleaner from merging the segments.</summary>
     private static DamagedCluster WriteKeys()
     {
