@@ -97,7 +97,7 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
             if (outcome != BatchOutcome.Kept && _cleaned is null)
             {
                 _cleaned = Create();
-                foreach (CompactionStep step in CopyStart(file, batch.Position)) yield return step;
+                foreach (CompactionStep step in CopyStart(file, index, batch.Position)) yield return step;
             }
 
             if (outcome == BatchOutcome.Kept) Append(batches.Bytes);
@@ -115,10 +115,10 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
     }
 
     /// <summary>Copies the batches before the first one that does not stay as it is.</summary>
-    private IEnumerable<CompactionStep> CopyStart(FileLease file, int end)
+    private IEnumerable<CompactionStep> CopyStart(FileLease file, int index, int end)
     {
-        using var batches = new BatchStream(file, 0, end, checkSums: false);
-        while (batches.MoveNext())
+        using var batches = new CheckedBatches(file, plan.Views[index]);
+        while (batches.MoveNext() && batches.Current.Position < end)
         {
             Append(batches.Bytes);
             if (meter.AddRead(batches.Current.Size)) yield return CompactionStep.Continue;

@@ -20,6 +20,10 @@ internal static class LogTruncation
         bool endsInDamage = false;
         if (offset < state.LogEndOffset)
         {
+            // Without its snapshot, the producers are computed from earlier segments.
+            for (int i = last; i > 0 && !ProducerSnapshots.IsValid(state, state.Segments[i].BaseOffset); i--)
+                LogRepair.SuspectIfShort(state, state.Segments[i - 1]);
+
             // A cut by damaged offsets would leave a gap that nothing shows later.
             bool isDoubtful = state.Damage.IsTracked && segment.Health == SegmentHealth.Sound
                 && segment.FindCut(offset) is var found && (found.IsAtDamage || !segment.IsBorder(found));

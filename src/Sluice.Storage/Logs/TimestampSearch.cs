@@ -160,7 +160,7 @@ public sealed class TimestampSearch
             }
             catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
             {
-                // Retention has deleted the segment meanwhile.
+                FailIfLost(segment, e);
             }
         }
 
@@ -197,8 +197,17 @@ public sealed class TimestampSearch
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {
-            return null; // retention has deleted the segment meanwhile
+            FailIfLost(segment, e);
+            return null;
         }
+    }
+
+    /// <summary>Unless the log has deleted the segment meanwhile, a later offset would make the client skip its records.</summary>
+    private void FailIfLost(LogSegment segment, DiskException failure)
+    {
+        if (segment.Log.IsFinished) return;
+        _state.OnFileFailed(failure);
+        throw new IOException(failure.Message, failure);
     }
 
     private OffsetAtTimestamp? FindInBatch(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset, bool isExact)

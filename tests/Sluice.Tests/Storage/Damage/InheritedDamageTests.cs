@@ -106,6 +106,37 @@ public sealed class InheritedDamageTests
         Assert.True(fixture.Log.NeedsRepair);
     }
 
+    [Fact]
+    public void A_truncation_that_needs_a_deleted_file_leaves_the_directory_online()
+    {
+        using LogFixture fixture = WithoutFirstFile();
+        fixture.Disk.DeleteFile(SegmentFiles.Path(fixture.Path, 1, SegmentFiles.ProducerSnapshot));
+
+        fixture.Log.TruncateTo(2, LogFixture.Now);
+
+        Assert.Equal((false, true), (fixture.Directory.IsOffline, fixture.Log.NeedsRepair));
+    }
+
+    [Fact]
+    public void A_search_by_time_does_not_pass_over_a_deleted_file()
+    {
+        using LogFixture fixture = WithoutFirstFile();
+
+        Assert.Throws<IOException>(() => fixture.Log.SearchTimestamp(LogFixture.Now).Run());
+
+        Assert.True(fixture.Log.NeedsRepair);
+    }
+
+    private static LogFixture WithoutFirstFile()
+    {
+        var fixture = new LogFixture();
+        Follow(fixture.Log, At(0));
+        fixture.Log.Roll(LogFixture.Now);
+        Follow(fixture.Log, At(1), At(2));
+        fixture.Disk.DeleteFile(FirstFile(fixture.Reopen()));
+        return fixture;
+    }
+
     /// <summary>The timestamps rise, so that the time index confirms no offset of a first batch.</summary>
     private static Batch At(long offset) => new() { BaseOffset = offset, LeaderEpoch = 0, TimestampMs = LogFixture.Now + offset };
 
