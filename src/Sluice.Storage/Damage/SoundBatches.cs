@@ -116,7 +116,17 @@ internal sealed class SoundBatches : IDisposable
     /// <summary>Compaction leaves gaps, so an offset behind one is wrong only if the next batch goes on at a lower one.</summary>
     private bool IsMisplaced(in BatchEntry batch) => batch.BaseOffset < Run.EndOffset || batch.LastOffset >= _segment.EndOffset
         || (batch.BaseOffset > Run.EndOffset && _batches.PeekNext() is { } next
-            && next.BaseOffset >= Run.EndOffset && next.BaseOffset <= batch.LastOffset);
+            && next.BaseOffset >= Run.EndOffset && next.BaseOffset <= batch.LastOffset && !HasAnyFallen(batch.Position));
+
+    /// <summary>True if the sum of the offsets is too low, so that the second of two overlapping batches is the damaged one.</summary>
+    private bool HasAnyFallen(int position)
+    {
+        if (_sumLeft is not { } left || _isInFault || HasSkipped) return false;
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        var scan = new BatchScan(_file, position, _segment.SizeBytes, buffer);
+        while (scan.MoveNext()) left -= (uint)scan.Current.LastOffset;
+        return scan.Position == _segment.SizeBytes && (int)left > 0;
+    }
 
     /// <summary>Notes the doubt about the batch before, now that it is known what follows it.</summary>
     private void EndLoose(long nextOffset, bool isFault)

@@ -184,6 +184,19 @@ public sealed class CompactedDamageTests
         Assert.Equal(sound, Read(harmed, 0));
     }
 
+    [Fact]
+    public void A_sound_batch_behind_a_gap_is_not_blamed_when_the_next_one_falls_onto_it()
+    {
+        DamagedCluster cluster = Compact(replicas: 1);
+        SteppedMember only = cluster.Leader();
+        for (int bit = 0; bit < 3; bit++) Flip(only, 2, position: 7, bit); // 4 becomes 3
+
+        Scrub(only);
+
+        cluster.WaitFor(() => Replica(only).IsBeyondRepair);
+        Assert.Equal([new DamagedRange(4, 5, IsCertain: true)], Replica(only).Log!.Damage.Where(static range => range.IsCertain));
+    }
+
     private static void Scrub(SteppedMember member)
     {
         using SegmentCheck check = Replica(member).Log!.BeginCheck(0)!;
