@@ -43,7 +43,7 @@ internal static class SegmentSwap
         segment.MovedTo(state.Path);
         using (state.Lock.EnterScope()) segment.Deactivate();
         state.Directory.Disk.SyncDirectory(state.Path);
-        state.Inventory.List();
+        state.Inventory.ListDurably();
         return true;
     }
 

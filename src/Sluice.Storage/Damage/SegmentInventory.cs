@@ -67,6 +67,12 @@ internal sealed class SegmentInventory(LogState state)
         if (IsKept) Append(ListFlushed());
     }
 
+    /// <summary>The same, so that a power cut can't take the lines. No start could compute the sum of offsets again.</summary>
+    public void ListDurably()
+    {
+        if (IsKept && ListFlushed().Length > 0) TryWrite();
+    }
+
     /// <summary>Adds only the leader epochs, for which no other file is read.</summary>
     public void ListEpochs()
     {

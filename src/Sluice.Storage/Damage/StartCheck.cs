@@ -39,10 +39,23 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
         && !asLeft.Any(static entry => InventoryScope.Of(entry.Name) is not null);
 
     /// <summary>Returns false if the checkpoint of leader epochs is not what the last run has left.</summary>
-    public bool AreEpochsRight() => Closed is { } closed
-        ? closed.EpochSum == InventoryFile.SumOf(state.Epochs.Entries)
-        : !(state.Damage.IsTracked && state.Directory.HadInventories
-            && EpochReplay.Contradicts(state, _file.Epochs.EndOffset, RecoveryPoint));
+    public bool AreEpochsRight()
+    {
+        ReadOnlySpan<EpochEntry> epochs = state.Epochs.Entries;
+        if (Closed is { } closed) return closed.EpochSum == InventoryFile.SumOf(epochs);
+        if (!state.Damage.IsTracked || !state.Directory.HadInventories || epochs.IsEmpty) return true;
+
+        // A power cut can take the last lines of the inventory. Then only the batches can confirm what was flushed.
+        bool hasUnlisted = state.Segments.FloorIndex(RecoveryPoint) > Math.Max(0, state.Segments.FloorIndex(FlushedEnd));
+        long firstOffset = hasUnlisted ? FlushedEnd : RecoveryPoint;
+        foreach (EpochEntry entry in epochs[1..])
+        {
+            if (entry.StartOffset >= _file.Epochs.EndOffset && entry.StartOffset < RecoveryPoint)
+                firstOffset = Math.Min(firstOffset, entry.StartOffset - 1);
+        }
+
+        return !EpochReplay.Contradicts(state, firstOffset, RecoveryPoint);
+    }
 
     /// <summary>Before the recovery: corrects the leader epochs. Returns the offset below which they are certain.</summary>
     public long CorrectEpochs(bool areGuessed)

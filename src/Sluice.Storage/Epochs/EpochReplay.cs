@@ -58,29 +58,22 @@ internal static class EpochReplay
         state.Damage.Suspect(state.Segments[Math.Max(0, state.Segments.FloorIndex(start))]);
     }
 
-    /// <summary>
-    /// Returns true if many batches in a row contradict the checkpoint, in the segments where epochs meet between two offsets. Usually
-    /// the inventory vouches for all flushed epochs, so that nothing is read. But a power cut can take its last lines.
-    /// </summary>
+    /// <summary>Returns true if many batches in a row contradict the checkpoint, in the segments between two offsets.</summary>
     public static bool Contradicts(LogState state, long firstOffset, long endOffset)
     {
+        if (firstOffset >= endOffset) return false;
         Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
-        int next = 0;
-        foreach (EpochEntry entry in state.Epochs.Entries)
+        for (int i = Math.Max(0, state.Segments.FloorIndex(firstOffset)), odd = 0; i < state.Segments.Count; i++)
         {
-            if (entry.StartOffset < firstOffset || entry.StartOffset >= endOffset || entry == state.Epochs.Entries[0]) continue;
-            int last = state.Segments.FloorIndex(entry.StartOffset);
-            for (next = Math.Max(next, state.Segments.FloorIndex(entry.StartOffset - 1)); next <= last; next++)
+            if (odd == 0 && state.Segments[i].BaseOffset >= endOffset) break;
+            using FileLease file = state.Segments[i].Log.Acquire();
+            var scan = new BatchScan(file, 0, state.Segments[i].SizeBytes, buffer);
+            while (scan.MoveNext())
             {
-                using FileLease file = state.Segments[next].Log.Acquire();
-                var scan = new BatchScan(file, 0, state.Segments[next].SizeBytes, buffer);
-                for (int odd = 0; scan.MoveNext();)
-                {
-                    if (scan.Current.LastOffset >= endOffset) continue;
-                    (int known, int found) = (state.Epochs.EpochAt(scan.Current.LastOffset), scan.Current.LeaderEpoch);
-                    odd = known < 0 || found < 0 || known == found ? 0 : odd + 1;
-                    if (odd == SoundBatches.ManyOdd) return true;
-                }
+                if (odd == 0 && scan.Current.LastOffset >= endOffset) continue;
+                (int known, int found) = (state.Epochs.EpochAt(scan.Current.LastOffset), scan.Current.LeaderEpoch);
+                odd = known < 0 || found < 0 || known == found ? 0 : odd + 1;
+                if (odd == SoundBatches.ManyOdd) return true;
             }
         }
 

@@ -194,6 +194,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
                 HasOtherReplicas = opening.HasOtherReplicas,
                 EpochsEnd = opening.EpochsEnd,
                 IsRestored = opening.IsRestored,
+                DistrustsGaps = opening.DistrustsGaps && segment.BaseOffset >= opening.CleanerOffset,
                 FlushesRest = opening.FlushesRecovered,
                 KnownEnd = state.Segments.EndOffset(i, KnownEnd),
                 MayHaveGaps = MayHaveGaps(segment.BaseOffset),

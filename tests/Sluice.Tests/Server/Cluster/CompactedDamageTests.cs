@@ -197,6 +197,17 @@ public sealed class CompactedDamageTests
         Assert.Equal([new DamagedRange(4, 5, IsCertain: true)], Replica(only).Log!.Damage.Where(static range => range.IsCertain));
     }
 
+    [Fact]
+    public void The_sum_of_offsets_survives_a_power_cut_after_a_compaction()
+    {
+        SteppedMember member = Compact(replicas: 3).Replicas[1];
+        string id = Replica(member).Directory!.InventoryId!;
+
+        member.Crash(Sluice.Storage.Disks.Memory.CrashPolicies.LoseUnsynced);
+
+        Assert.Equal(0u + 3 + 4, InventoryFile.Read(member.Disk, Folder, [], id).Segments.GetValueOrDefault(0).OffsetSum);
+    }
+
     private static void Scrub(SteppedMember member)
     {
         using SegmentCheck check = Replica(member).Log!.BeginCheck(0)!;

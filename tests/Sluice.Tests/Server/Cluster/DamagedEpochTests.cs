@@ -306,15 +306,17 @@ public sealed class DamagedEpochTests
         AssertEqual(cluster);
     }
 
-    [Fact]
-    public void Many_batches_outvote_a_checkpoint_for_which_no_inventory_vouches()
+    [Theory]
+    [InlineData(" 7\n", " 1\n")]
+    [InlineData(" 7\n", " 0\n")]
+    public void Many_batches_outvote_a_checkpoint_for_which_no_inventory_vouches(string right, string wrong)
     {
         DamagedCluster cluster = WriteInTwoEpochs();
         SteppedMember harmed = cluster.Replicas.First(one => one != cluster.Leader());
         cluster.Restart(harmed, static () => { });
         harmed.Kill();
         harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
-        Replace(harmed, Epochs, " 7\n", " 1\n");
+        Replace(harmed, Epochs, right, wrong);
 
         cluster.Start(harmed);
 

@@ -127,6 +127,23 @@ public sealed class InheritedDamageTests
         Assert.True(fixture.Log.NeedsRepair);
     }
 
+    [Fact]
+    public void A_recovery_does_not_end_a_log_with_a_batch_whose_offset_has_grown()
+    {
+        using var fixture = new LogFixture();
+        Follow(fixture.Log, At(0), At(1), At(2), At(3), At(4));
+        fixture.Log.Roll(LogFixture.Now);
+        fixture.Log.Close(clean: false);
+        int size = At(0).Bytes().Length;
+        fixture.Memory.FlipBit(FirstFile(fixture.Log), (2 * size) + LowOffsetByte, 0);
+        fixture.Memory.FlipBit(FirstFile(fixture.Log), (3 * size) + 8, 0); // the length
+        var opening = new LogOpenState(LogFixture.TopicId, false, 0, 0, 0) { HasOtherReplicas = true, DistrustsGaps = true };
+
+        using var log = PartitionLog.Open(fixture.Directory, LogFixture.Name, fixture.Settings, opening, LogFixture.Now);
+
+        Assert.Equal(2, log.LogEndOffset);
+    }
+
     private static LogFixture WithoutFirstFile()
     {
         var fixture = new LogFixture();
