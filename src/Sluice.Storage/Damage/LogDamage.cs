@@ -102,6 +102,10 @@ internal sealed class LogDamage(LogState state)
         Shifted = Shifted.Without(surveyed.BaseOffset, surveyed.EndOffset);
         if (found.IsShifted) Shifted = Shifted.With(new DamagedRange(surveyed.BaseOffset, surveyed.EndOffset, IsCertain: false));
 
+        // Damaged bytes that seem to have had no offsets may be a sound batch, whose offsets a neighbour has taken.
+        if (found.Faults.Exists(static fault => fault.EndOffset <= fault.FirstOffset))
+            Shifted = found.Doubts.Aggregate(Shifted, DamagedRanges.With);
+
         // Certain damage that the survey has not found is gone, for example because somebody has put a file back.
         DamagedRange[] doubts = Array.FindAll(_ranges.Within(surveyed.BaseOffset, surveyed.EndOffset), static range => !range.IsCertain);
         Set(doubts.Concat(found.Doubts).Concat(found.Faults)

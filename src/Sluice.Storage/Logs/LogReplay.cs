@@ -34,6 +34,7 @@ public sealed class LogReplay : IDisposable
         {
             bool hasNext = _batches!.MoveNext();
             IsDamaged = _batches.Faults is [.., var fault] && fault.EndOffset > Math.Max(_nextOffset, fault.FirstOffset);
+            IsDamaged |= _batches.Doubts is [.., var doubt] && doubt.EndOffset > _nextOffset;
             if (IsDamaged) _segment!.Suspect();
             else if (!hasNext) CloseSegment();
 

@@ -24,23 +24,28 @@ internal readonly record struct FollowerEnd(long Offset, int Epoch, int LeaderEp
     public int CountFollowing(ReadOnlySpan<BatchAppend> batches)
     {
         (long end, int epoch) = (Offset, Epoch);
+        int firstGap = batches.Length; // a batch that is refused confirms no gap before it
         for (int i = 0; i < batches.Length; i++)
         {
             ref readonly RecordBatchHeader batch = ref batches[i].Header;
             bool isLast = i == batches.Length - 1;
+            bool isChecked = i == 0 && IsChecked;
             bool hasGap = batch.BaseOffset > end;
             bool isContradicted = hasGap && !isLast && batches[i + 1].Header.BaseOffset <= batch.LastOffset;
             bool isUncommittedGap = hasGap && isLast && !IsCompacted && batch.BaseOffset > HighWatermark;
-            if (isContradicted || isUncommittedGap || (i > 0 && batch.BaseOffset < end)) return i;
+            if (hasGap && !isChecked) firstGap = Math.Min(firstGap, i);
+            if (isContradicted || isUncommittedGap || (i > 0 && batch.BaseOffset < end)) return Math.Min(firstGap, i);
 
             // These may be right: after a change of the cleanup policy, a start within a batch, or a restore of the metadata.
             bool isOdd = (hasGap && isLast && (!IsCompacted || i > 0 || batch.BaseOffset > HighWatermark)) || batch.BaseOffset < end
-                || (batch.PartitionLeaderEpoch != -1 && batch.PartitionLeaderEpoch < epoch) || batch.PartitionLeaderEpoch > LeaderEpoch
-                || (!isLast && batch.PartitionLeaderEpoch > Math.Max(epoch, batches[i + 1].Header.PartitionLeaderEpoch));
-            if (isOdd && !(i == 0 && IsChecked)) return i;
+                || IsOdd(batch.PartitionLeaderEpoch, epoch, next: isLast ? LeaderEpoch : batches[i + 1].Header.PartitionLeaderEpoch);
+            if (isOdd && !isChecked) return i;
             (end, epoch) = (batch.LastOffset + 1, batch.PartitionLeaderEpoch);
         }
 
         return batches.Length;
     }
+
+    private bool IsOdd(int epoch, int before, int next) =>
+        (epoch != -1 && epoch < before) || epoch > LeaderEpoch || epoch > Math.Max(before, next);
 }
