@@ -196,7 +196,8 @@ public sealed class SegmentRebuild : IDisposable
         using (state.Lock.EnterScope())
         {
             // The cleaner offset may be lost, or lie before records that were compacted when they were copied.
-            long end = Math.Max(state.CleanerOffset, Math.Min(state.HighWatermark, state.Segments.Active.BaseOffset));
+            long end = state.CleanerOffset;
+            if (state.Settings.IsCompact) end = Math.Max(end, Math.Min(state.HighWatermark, state.Segments.Active.BaseOffset));
             state.Damage.Add(new DamagedRange(state.LogStartOffset, Math.Max(_doneTo, end), IsCertain: false));
             (state.CleanerOffset, _isDoubted) = (0, true);
             state.Damage.DoubtProducers(state.LogStartOffset); // what is computed from the mixed records must not stay

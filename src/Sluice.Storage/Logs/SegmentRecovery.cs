@@ -93,7 +93,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
         {
             BatchEntry batch = batches.Current;
             if (batch.BaseOffset < NextOffset || (batch.BaseOffset > NextOffset && IsMisplaced(lease, batch, end))) return;
-            if (EndsLoose(batch, batches, end)) return;
+            if (EndsLoose(batch, batches)) return;
             if (batch.LastOffset - segment.BaseOffset > int.MaxValue)
             {
                 if (IsOverflow(lease, batch, end)) Overflow = batch;
@@ -128,9 +128,9 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     }
 
     /// <summary>True for an unflushed batch between a gap and a torn end. Nothing confirms its offset, so it is copied again.</summary>
-    private bool EndsLoose(BatchEntry batch, BatchStream batches, long end) =>
+    private bool EndsLoose(BatchEntry batch, BatchStream batches) =>
         batch.BaseOffset > NextOffset && DistrustsGaps && NextOffset >= FlushedEnd && !_isBehindDamage
-        && (batch.End < end || batch.LastOffset + 1 < KnownEnd) && !(batches.PeekNext()?.BaseOffset > batch.LastOffset);
+        && batch.LastOffset + 1 < KnownEnd && !(batches.PeekNext()?.BaseOffset > batch.LastOffset);
 
     /// <summary>Returns true if offsets ascend from a batch on, until one follows another directly. Damage can't feign that.</summary>
     private bool TryConfirm(FileLease lease, BatchEntry batch, long end)

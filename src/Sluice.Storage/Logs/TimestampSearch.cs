@@ -1,5 +1,6 @@
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Records;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
@@ -193,7 +194,10 @@ public sealed class TimestampSearch
                 if (record is not null) return record;
             }
 
-            return null;
+            // A survey has named what a faulty segment lacks.
+            if (IsActive(segment) || segment.Health == SegmentHealth.Faulty || file.File.Length >= segment.SizeBytes) return null;
+            string path = SegmentFiles.Path(_state.Path, segment.BaseOffset, SegmentFiles.Log);
+            throw new DiskException("read", path, "The file has lost its end", DiskFailure.NotFound);
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {
@@ -202,10 +206,10 @@ public sealed class TimestampSearch
         }
     }
 
-    /// <summary>Unless the log has deleted the segment meanwhile, a later offset would make the client skip its records.</summary>
+    /// <summary>Unless the log has deleted or replaced the segment, a later offset would make the client skip its records.</summary>
     private void FailIfLost(LogSegment segment, DiskException failure)
     {
-        if (segment.Log.IsFinished) return;
+        if (segment.Log.IsFinished || segment.IsReplaced) return;
         _state.OnFileFailed(failure);
         throw new IOException(failure.Message, failure);
     }

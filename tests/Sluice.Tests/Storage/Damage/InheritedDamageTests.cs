@@ -117,10 +117,13 @@ public sealed class InheritedDamageTests
         Assert.Equal((false, true), (fixture.Directory.IsOffline, fixture.Log.NeedsRepair));
     }
 
-    [Fact]
-    public void A_search_by_time_does_not_pass_over_a_deleted_file()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_search_by_time_does_not_pass_over_a_deleted_or_emptied_file(bool isEmptied)
     {
         using LogFixture fixture = WithoutFirstFile();
+        if (isEmptied) fixture.WriteFile(FirstFile(fixture.Log), []);
 
         Assert.Throws<IOException>(() => fixture.Log.SearchTimestamp(LogFixture.Now).Run());
 
