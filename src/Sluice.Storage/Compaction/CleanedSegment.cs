@@ -64,6 +64,10 @@ internal sealed class CleanedSegment : IDisposable
         }
     }
 
+    /// <summary>Returns false if somebody has deleted the file, perhaps with the whole folder. A swap must not begin then.</summary>
+    public bool IsThere() =>
+        _state.Directory.Disk.FileExists(SegmentFiles.Path(_state.Path, Segment.BaseOffset, SegmentFiles.Log + SegmentFiles.Cleaned));
+
     /// <summary>Lets others close the log file and drop the indexes, because the files have their final names.</summary>
     public void Dispose() => _file.Dispose();
 

@@ -21,12 +21,12 @@ internal static class SegmentSwap
     private static readonly string[] Suffixes =
         [SegmentFiles.OffsetIndex, SegmentFiles.TimeIndex, SegmentFiles.TransactionIndex, SegmentFiles.Log];
 
-    /// <summary>Returns false, and does nothing, if the log does not have the old segments any more.</summary>
+    /// <summary>Returns false, and does nothing, if the log does not have the old segments or the new one any more.</summary>
     public static bool TryReplace(LogState state, ReadOnlySpan<LogSegment> old, CleanedSegment cleaned)
     {
         LogSegment segment = cleaned.Segment;
         int at = state.Segments.FloorIndex(old[0].BaseOffset);
-        if (!state.Segments.HasAt(at, old)) return false;
+        if (!state.Segments.HasAt(at, old) || !cleaned.IsThere()) return false;
         state.Inventory.Release(at, old.Length);
         Rename(state, segment, SegmentFiles.Cleaned, SegmentFiles.Swap);
         state.Directory.Disk.SyncDirectory(state.Path);

@@ -138,9 +138,15 @@ public sealed class SegmentRebuild : IDisposable
             if (!_old.IsCurrent || state.Directory.IsOffline) return false;
         }
 
-        _new = null;
         try
         {
+            if (!files.IsThere())
+            {
+                _old.Suspect();
+                return false;
+            }
+
+            _new = null;
             foreach (var (entry, endOffset) in _otherEpochs) EpochReplay.Correct(state, entry, endOffset);
             bool hasOtherOffsets = (_old.Segment.Listed?.OffsetSum ?? _old.Segment.OffsetSum) is { } sum && sum != files.Segment.OffsetSum;
             DoubtCompaction(isSame: !hasOtherOffsets && files.Segment.SizeBytes == (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes));
@@ -165,7 +171,7 @@ public sealed class SegmentRebuild : IDisposable
         }
         finally
         {
-            files.Dispose();
+            if (_new is null) files.Dispose();
         }
     }
 

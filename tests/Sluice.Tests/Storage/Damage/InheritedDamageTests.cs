@@ -147,6 +147,26 @@ public sealed class InheritedDamageTests
         Assert.Equal(2, log.LogEndOffset);
     }
 
+    [Fact]
+    public void A_folder_that_is_deleted_during_its_repair_leaves_the_directory_online()
+    {
+        using LogFixture fixture = WithoutFirstFile();
+        using (SegmentCheck check = fixture.Log.BeginCheck(0)!) check.Step(int.MaxValue);
+        Assert.True(fixture.Log.TrySurvey());
+        using (SegmentRebuild rebuild = fixture.Log.Repair(static repair => repair.BeginRebuild(0, 0))!)
+        {
+            Assert.Equal(RebuildStep.NeedsRecords, rebuild.Advance());
+            Assert.True(rebuild.Offer(At(0).Bytes(), believesGaps: false));
+            Assert.Equal(RebuildStep.Replace, rebuild.Advance());
+
+            fixture.Disk.DeleteDirectory(fixture.Path);
+
+            Assert.False(rebuild.Replace(0));
+        }
+
+        Assert.Equal((false, true), (fixture.Directory.IsOffline, fixture.Log.NeedsRepair));
+    }
+
     private static LogFixture WithoutFirstFile()
     {
         var fixture = new LogFixture();
