@@ -41,11 +41,13 @@ internal sealed class ListedEpochs
     /// <summary>Replaces what contradicts the list, from the first local offset on. Earlier and later epochs stay.</summary>
     /// <param name="epochs">The epochs of the log.</param>
     /// <param name="localStart">The base offset of its first segment.</param>
-    /// <param name="areGuessed">True if they come from the batches. Then none stays that begins within the listed segments.</param>
+    /// <param name="areGuessed">
+    /// True if they come from the batches. Then one that begins within the listed segments is dropped. Otherwise it begins behind them.
+    /// </param>
     public void Correct(LeaderEpochCache epochs, long localStart, bool areGuessed)
     {
         if (_entries.Count == 0) return;
-        long knownEnd = areGuessed ? Math.Max(EndOffset, _completeEnd) : EndOffset;
+        long knownEnd = Math.Max(EndOffset, _completeEnd);
         EpochEntry first = _entries[Math.Max(0, _entries.FindLastIndex(one => one.StartOffset <= localStart))];
         first = first with { StartOffset = Math.Max(first.StartOffset, localStart) };
         EpochEntry[] found = epochs.Entries.ToArray();
@@ -55,7 +57,8 @@ internal sealed class ListedEpochs
             .. found.Where(one => one.StartOffset < first.StartOffset && one.Epoch <= first.Epoch),
             first,
             .. _entries.Where(one => one.Epoch > first.Epoch),
-            .. found.Where(one => one.StartOffset >= knownEnd && one.Epoch > _entries[^1].Epoch),
+            .. found.Where(one => one.StartOffset >= (areGuessed ? knownEnd : EndOffset) && one.Epoch > _entries[^1].Epoch)
+                .Select(one => one with { StartOffset = Math.Max(one.StartOffset, knownEnd) }),
         ]);
         if (right.Entries.SequenceEqual(found)) return;
         epochs.Clear();

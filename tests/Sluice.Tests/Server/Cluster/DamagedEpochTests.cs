@@ -324,6 +324,20 @@ public sealed class DamagedEpochTests
     }
 
     [Fact]
+    public void An_epoch_without_records_does_not_take_those_of_a_listed_segment_through_a_damaged_checkpoint()
+    {
+        var listed = new ListedEpochs();
+        listed.Add(new EpochEntry(4, 0), epochBefore: 4);
+        listed.OnListed(endOffset: 16);
+        var epochs = new Sluice.Storage.Epochs.LeaderEpochCache();
+        epochs.Load([new EpochEntry(4, 0), new EpochEntry(6, 12)]);
+
+        listed.Correct(epochs, localStart: 0, areGuessed: false);
+
+        Assert.Equal((4, 6), (epochs.EpochAt(15), epochs.EpochAt(16)));
+    }
+
+    [Fact]
     public void A_truncation_leaves_the_epochs_before_it_in_the_inventory()
     {
         DamagedCluster cluster = WriteInTwoEpochs();
