@@ -30,6 +30,9 @@ internal sealed class Consumer : ClientProcess
         _usesSessions = _version >= FirstSessionVersion && Random.NextInt(2) == 0;
     }
 
+    /// <summary>Versions up to 5 don't know this error, and get another one for it, as from Kafka.</summary>
+    private ErrorCode StorageError => _version <= 5 ? ErrorCode.NotLeaderOrFollower : ErrorCode.KafkaStorageError;
+
     private bool UsesIds => _version >= FirstIdVersion;
 
     /// <summary>
@@ -189,7 +192,7 @@ internal sealed class Consumer : ClientProcess
 
     /// <summary>A node with fewer files than any real one may run out of them. It must have logged that.</summary>
     private bool LacksFiles(FetchResponsePartition told) =>
-        told.ErrorCode == (short)ErrorCode.KafkaStorageError && World.Options.LogFiles < FewestRealLogFiles
+        told.ErrorCode == (short)StorageError && World.Options.LogFiles < FewestRealLogFiles
         && World.Node.Log.Lines.Any(static line => line.Contains("ulimit", StringComparison.Ordinal));
 
     /// <summary>A node that flushes before it acknowledges must not show records either that a power loss could take.</summary>
