@@ -41,10 +41,12 @@ internal sealed class ListedEpochs
     /// <summary>Replaces what contradicts the list, from the first local offset on. Earlier and later epochs stay.</summary>
     /// <param name="epochs">The epochs of the log.</param>
     /// <param name="localStart">The base offset of its first segment.</param>
-    /// <param name="areGuessed">
-    /// True if they come from the batches. Then one that begins within the listed segments is dropped. Otherwise it begins behind them.
+    /// <param name="areGuessed">True if they come from the batches. Then none stays that begins within the listed segments.</param>
+    /// <param name="isLost">
+    /// Says whether the segment of an offset lacks batches. An unlisted epoch there begins behind the listed segments. Elsewhere the
+    /// batches decide, because the inventory may have lost its line.
     /// </param>
-    public void Correct(LeaderEpochCache epochs, long localStart, bool areGuessed)
+    public void Correct(LeaderEpochCache epochs, long localStart, bool areGuessed, Predicate<long> isLost)
     {
         if (_entries.Count == 0) return;
         long knownEnd = Math.Max(EndOffset, _completeEnd);
@@ -58,7 +60,7 @@ internal sealed class ListedEpochs
             first,
             .. _entries.Where(one => one.Epoch > first.Epoch),
             .. found.Where(one => one.StartOffset >= (areGuessed ? knownEnd : EndOffset) && one.Epoch > _entries[^1].Epoch)
-                .Select(one => one with { StartOffset = Math.Max(one.StartOffset, knownEnd) }),
+                .Select(one => one.StartOffset < knownEnd && isLost(one.StartOffset) ? one with { StartOffset = knownEnd } : one),
         ]);
         if (right.Entries.SequenceEqual(found)) return;
         epochs.Clear();

@@ -60,7 +60,8 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     /// <summary>Before the recovery: corrects the leader epochs. Returns the offset below which they are certain.</summary>
     public long CorrectEpochs(bool areGuessed)
     {
-        _file.Epochs.Correct(state.Epochs, state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0, areGuessed);
+        _file.Epochs.Correct(state.Epochs, state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0, areGuessed,
+            offset => state.Segments.FloorIndex(offset) is >= 0 and int index && state.Segments[index].MustReachEnd);
         return _file.Epochs.EndOffset > 0 ? Math.Min(_file.Scope.EndOffset, Math.Max(RecoveryPoint, _file.Epochs.EndOffset)) : 0;
     }
 

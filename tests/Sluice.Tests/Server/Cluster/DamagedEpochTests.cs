@@ -323,8 +323,10 @@ public sealed class DamagedEpochTests
         Assert.Equal(0, Replica(harmed).Log!.EpochAt(4));
     }
 
-    [Fact]
-    public void An_epoch_without_records_does_not_take_those_of_a_listed_segment_through_a_damaged_checkpoint()
+    [Theory]
+    [InlineData(true, 4)]
+    [InlineData(false, 6)]
+    public void An_unlisted_epoch_begins_within_a_listed_segment_only_if_that_has_its_batches(bool isLost, int lastEpoch)
     {
         var listed = new ListedEpochs();
         listed.Add(new EpochEntry(4, 0), epochBefore: 4);
@@ -332,9 +334,9 @@ public sealed class DamagedEpochTests
         var epochs = new Sluice.Storage.Epochs.LeaderEpochCache();
         epochs.Load([new EpochEntry(4, 0), new EpochEntry(6, 12)]);
 
-        listed.Correct(epochs, localStart: 0, areGuessed: false);
+        listed.Correct(epochs, localStart: 0, areGuessed: false, _ => isLost);
 
-        Assert.Equal((4, 6), (epochs.EpochAt(15), epochs.EpochAt(16)));
+        Assert.Equal((lastEpoch, 6), (epochs.EpochAt(15), epochs.EpochAt(16)));
     }
 
     [Fact]
