@@ -53,7 +53,7 @@ internal sealed class SegmentInventory(LogState state)
         }
         else if (file.HasLostLines)
         {
-            // The topic must be in the first line. Another id concerns all logs of the directory, which are too many for a flush each.
+            // No line counts, so the file begins anew. A rewrite would flush, and a new id makes every log of the directory come here.
             state.Directory.Disk.DeleteFile(Path);
         }
 

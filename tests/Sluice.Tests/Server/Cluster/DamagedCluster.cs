@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Sluice.Metadata;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Records;
@@ -91,6 +92,24 @@ internal sealed class DamagedCluster
         batch.Append(Batches.NowMs, BitConverter.GetBytes(key ?? offset), Encoding.UTF8.GetBytes($"value {offset}"));
         Assert.Equal(0, Leader().Connect().Produce(Topic, 0, batch.Build()).ErrorCode);
         Written.Add((offset, $"value {offset}"));
+    }
+
+    /// <summary>Writes the first two offsets: a record, and the marker that aborts it.</summary>
+    public void WriteAborted()
+    {
+        Leader().Connect().CreateTransactionTopic();
+        WaitUntilSound(InternalTopics.Transactions);
+        SteppedClient coordinator = Leader(InternalTopics.Transactions).Connect();
+        TransactionRequests producer = coordinator.InitTransactions();
+        var settings = new RecordBatchSettings
+        {
+            ProducerId = producer.Producer.Id, ProducerEpoch = producer.Producer.Epoch, BaseSequence = 0, IsTransactional = true,
+        };
+        var request = SteppedRequests.ProduceOf(Topic, 0, Batches.Of(settings, Batches.NowMs, "aborted"));
+        request.TransactionalId = producer.Id;
+        Assert.Equal(ErrorCode.None, Leader().Connect().Ask(request));
+        Assert.Equal(ErrorCode.None, coordinator.Ask(producer.End(isCommit: false)));
+        WaitFor(() => Replica(Leader()).Log!.LogEndOffset == 2);
     }
 
     public void Roll()

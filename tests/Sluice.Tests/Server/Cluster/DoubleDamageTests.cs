@@ -1,5 +1,3 @@
-using Sluice.Metadata;
-using Sluice.Protocol.Records;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Segments;
 using Xunit;
@@ -18,7 +16,7 @@ public sealed class DoubleDamageTests
     public void An_aborted_record_stays_hidden_when_its_index_is_lost_with_the_inventory(bool isSealed)
     {
         var cluster = new DamagedCluster();
-        WriteAborted(cluster);
+        cluster.WriteAborted();
         Assert.Equal(0, cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
         if (isSealed) cluster.Roll();
         SteppedMember harmed = cluster.Replicas[0];
@@ -75,7 +73,7 @@ public sealed class DoubleDamageTests
     public void A_segment_that_a_truncation_has_emptied_does_not_miss_its_transaction_index()
     {
         var cluster = new DamagedCluster();
-        WriteAborted(cluster);
+        cluster.WriteAborted();
         cluster.Roll();
         Array.ForEach(cluster.Replicas, cluster.Stop);
         SteppedMember harmed = cluster.Replicas[0];
@@ -152,22 +150,5 @@ public sealed class DoubleDamageTests
 
         cluster.WaitUntilSound();
         return cluster;
-    }
-
-    private static void WriteAborted(DamagedCluster cluster)
-    {
-        cluster.Leader().Connect().CreateTransactionTopic();
-        cluster.WaitUntilSound(InternalTopics.Transactions);
-        SteppedClient coordinator = cluster.Leader(InternalTopics.Transactions).Connect();
-        TransactionRequests producer = coordinator.InitTransactions();
-        var settings = new RecordBatchSettings
-        {
-            ProducerId = producer.Producer.Id, ProducerEpoch = producer.Producer.Epoch, BaseSequence = 0, IsTransactional = true,
-        };
-        var request = SteppedRequests.ProduceOf(Topic, 0, Batches.Of(settings, Batches.NowMs, "aborted"));
-        request.TransactionalId = producer.Id;
-        Assert.Equal(ErrorCode.None, cluster.Leader().Connect().Ask(request));
-        Assert.Equal(ErrorCode.None, coordinator.Ask(producer.End(isCommit: false)));
-        cluster.WaitFor(() => Replica(cluster.Leader()).Log!.LogEndOffset == 2);
     }
 }

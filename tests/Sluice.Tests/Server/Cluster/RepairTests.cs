@@ -249,19 +249,7 @@ public sealed class RepairTests
     public void An_aborted_record_stays_hidden_when_its_index_or_its_marker_is_lost(bool isSealed, string suffix)
     {
         var cluster = new DamagedCluster();
-        cluster.Leader().Connect().CreateTransactionTopic();
-        cluster.WaitUntilSound(InternalTopics.Transactions);
-        SteppedClient coordinator = cluster.Leader(InternalTopics.Transactions).Connect();
-        TransactionRequests producer = coordinator.InitTransactions();
-        var settings = new RecordBatchSettings
-        {
-            ProducerId = producer.Producer.Id, ProducerEpoch = producer.Producer.Epoch, BaseSequence = 0, IsTransactional = true,
-        };
-        var request = SteppedRequests.ProduceOf(Topic, 0, Batches.Of(settings, Batches.NowMs, "aborted"));
-        request.TransactionalId = producer.Id;
-        Assert.Equal(ErrorCode.None, cluster.Leader().Connect().Ask(request));
-        Assert.Equal(ErrorCode.None, coordinator.Ask(producer.End(isCommit: false)));
-        cluster.WaitFor(() => Replica(cluster.Leader()).Log!.LogEndOffset == 2);
+        cluster.WriteAborted();
         Assert.Equal(0, cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
         if (isSealed) cluster.Roll();
         Assert.Equal(0, cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("last")).ErrorCode);
