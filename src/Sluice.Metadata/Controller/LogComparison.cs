@@ -63,7 +63,8 @@ internal sealed class LogComparison
         ImmutableArray<int> needed = [.. holders.Where(holder => !_view.Image.Cluster.IsActive(holder) || Rivals.Contains(holder))];
         if (!needed.IsEmpty) return needed;
         bool isHolderBlank = holders.Any(holder => EndOf(holder) is { IsBlank: true });
-        if (Best is null || isHolderBlank || (BestEnd.EndOffset == 0 && LacksRecords())) needed = [.. Rivals.Where(IsRegistered)];
+        bool needsAll = Best is null || isHolderBlank || LacksRecords();
+        needed = [.. Rivals.Where(rival => IsRegistered(rival) && (needsAll || EndOf(rival) is { HasLog: true }))];
         if (!needed.IsEmpty) return needed;
 
         // A new log would give the offsets of lost records to others, and somebody may still restore a folder.
@@ -95,7 +96,7 @@ internal sealed class LogComparison
 
     private long GetLimit(int replica, WaitLimits limits, Instant since)
     {
-        if (LacksRecords() || IsComing(replica, limits.LongMs, since) || EndOf(replica) is { HasLog: true }) return limits.LongMs;
+        if (IsComing(replica, limits.LongMs, since)) return limits.LongMs;
         if (EndOf(replica) is not null) return 0;
         if (_view.Reports.Of(replica)?.ServedAt is not { } servedAt) return GetLimitOfStranger(limits, since);
 

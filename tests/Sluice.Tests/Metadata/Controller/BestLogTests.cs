@@ -116,13 +116,17 @@ public sealed class BestLogTests
     }
 
     [Fact]
-    public void Every_replica_is_waited_for_longer_if_records_are_known_to_be_missing()
+    public void Every_replica_is_waited_for_without_a_limit_if_records_are_known_to_be_missing()
     {
         BeginWithOnlyLeaderLeft();
         Crash(3);
         Return(2, Log(50));
         Return(3, Log(40, expected: 100));
-        AssertLeadsAfter(LongMs, leader: 2, awaited: 1);
+        Pass(2 * LongMs);
+        AssertWaits(LeaderWait.NoLimit, 1);
+
+        Return(1, Log(100));
+        Assert.Equal(1, State.Leader);
     }
 
     [Fact]
@@ -147,7 +151,8 @@ public sealed class BestLogTests
         Return(2, Log(100));
         Crash(2);
         Return(3, Log(40));
-        AssertLeadsAfter(LongMs, leader: 3, awaited: 2);
+        Pass(2 * LongMs);
+        AssertWaits(LeaderWait.NoLimit, 2);
     }
 
     [Theory]
