@@ -13,6 +13,7 @@ namespace Sluice.Storage.Damage;
 /// rest of the line. Other lines count for nothing, so a line can be appended without a flush.
 /// <code>
 /// topic   | CRC-32C of the topic's id, for a folder whose partition.metadata is damaged
+/// start   | the offset below which segments were deleted on purpose
 /// segment | base offset | end offset | bytes | CRC-32C of the transaction index
 /// offsets | base offset | bytes | the sum of the last offsets of its batches, behind the line of a segment of a compacted log
 /// closed  | as a segment, for the active segment at the last clean stop | CRC-32C of the leader epochs
@@ -31,6 +32,9 @@ internal sealed class InventoryFile
 
     public (ListedSegment Active, uint EpochSum)? Closed { get; private set; }
 
+    /// <summary>No segment below this offset is missed.</summary>
+    public long StartOffset { get => Math.Max(field, Scope.FirstOffset); private set; }
+
     public ListedEpochs Epochs { get; } = new();
 
     public DamagedRange[] Ranges { get; private set; } = [];
@@ -45,6 +49,9 @@ internal sealed class InventoryFile
 
     /// <summary>False if the whole file is of another id.</summary>
     public bool HasIntactLines { get; private set; }
+
+    /// <summary>True if the file looks whole, but was written in another directory or before another program has run.</summary>
+    public bool IsOfOtherId => !HasIntactLines && !IsTorn && NeedlessLines > 1;
 
     /// <summary>True if a line that is appended would be joined with a torn one.</summary>
     public bool IsTorn { get; private set; }
@@ -107,6 +114,8 @@ internal sealed class InventoryFile
     public static string LineOf(LogState state, EpochEntry entry, int epochBefore) =>
         Line(state.Directory, "epoch", entry.Epoch, entry.StartOffset, epochBefore);
 
+    public static string StartLine(LogState state, long offset) => offset > 0 ? Line(state.Directory, "start", offset) : "";
+
     public static string ReplayLine(LogState state, long offset) => Line(state.Directory, "replay", offset);
 
     public static uint SumOf(ReadOnlySpan<EpochEntry> epochs)
@@ -150,6 +159,9 @@ internal sealed class InventoryFile
                 return Epochs.Add(new EpochEntry((int)epoch, first), (int)before);
             case ("damage", [var first, var end, var isCertain]):
                 Ranges = Ranges.With(new DamagedRange(first, end, isCertain == 1));
+                return true;
+            case ("start", [var offset]):
+                StartOffset = offset;
                 return true;
             case ("replay", [var offset]):
                 ReplayFrom = offset;

@@ -25,6 +25,7 @@ public static class InventoryId
         string? known = Read(directory.Disk, directory.Path);
         directory.HadInventories = known is not null;
         directory.InventoryId = known ?? LogDirectoryIdentity.NewDirectoryId(directory.Random).ToString();
+        directory.ExpectsInventories = directory.RecoveryPoints.HasChecksum;
         try
         {
             if (known is null) AtomicFile.Write(directory.Disk, path, Encoding.ASCII.GetBytes($"{Title}{directory.InventoryId}\n"));

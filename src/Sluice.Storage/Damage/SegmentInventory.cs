@@ -18,6 +18,7 @@ internal sealed class SegmentInventory(LogState state)
     private (ListedSegment Active, uint EpochSum)? _closed;
     private (DamagedRange[] Ranges, long? ReplayFrom) _savedDamage = ([], null);
     private InventoryScope _scope = InventoryScope.Whole;
+    private long _startOffset; // the segments below it were deleted, or are being deleted
     private long _epochsEnd; // the epochs that begin below it are listed
     private bool _mustRewrite; // because the file lacks lines, ends within one, or counts only in part
 
@@ -39,6 +40,7 @@ internal sealed class SegmentInventory(LogState state)
     public void Continue(InventoryFile file, bool fits)
     {
         (_closed, _savedDamage) = (fits ? file.Closed : null, (file.Ranges, file.ReplayFrom));
+        _startOffset = Math.Min(file.StartOffset, state.Segments[0].BaseOffset);
         (_scope, _mustRewrite) = (file.Scope, file.Scope != InventoryScope.Whole);
         bool hasAllEpochs = file.Epochs.Entries is [var first, ..] && file.Epochs.EndOffset <= state.RecoveryPoint
             && state.Epochs.EpochAt(first.StartOffset - 1) < 0;
@@ -94,9 +96,14 @@ internal sealed class SegmentInventory(LogState state)
     }
 
     /// <summary>Takes out some segments, before they are deleted or replaced.</summary>
-    public void Release(int index, int count, bool cutsEnd = false)
+    /// <param name="index">The first one.</param>
+    /// <param name="count">Their number.</param>
+    /// <param name="cutsEnd">True if the end of the log changes.</param>
+    /// <param name="newStart">The base offset of the segment that will be the first one, if that changes.</param>
+    public void Release(int index, int count, bool cutsEnd = false, long? newStart = null)
     {
-        bool isChanged = cutsEnd && (_closed is not null || _mustRewrite);
+        bool isChanged = newStart is not null || (cutsEnd && (_closed is not null || _mustRewrite));
+        _startOffset = newStart ?? _startOffset;
         if (cutsEnd)
         {
             long end = Math.Min(_epochsEnd, index == 0 ? 0 : state.Segments[index].BaseOffset);
@@ -148,7 +155,7 @@ internal sealed class SegmentInventory(LogState state)
     private bool TryWrite()
     {
         if (!IsKept) return true;
-        var lines = new StringBuilder(TopicLine);
+        var lines = new StringBuilder(TopicLine).Append(InventoryFile.StartLine(state, _startOffset));
         using (state.Lock.EnterScope())
         {
             _savedDamage = (state.Damage.Ranges, state.Damage.ReplayFrom);
@@ -187,6 +194,9 @@ internal sealed class SegmentInventory(LogState state)
     {
         int last;
         var lines = new StringBuilder();
+        long start = state.Segments[0].BaseOffset;
+        if (start > _startOffset) lines.Append(InventoryFile.StartLine(state, start));
+        _startOffset = start;
         using (state.Lock.EnterScope())
         {
             last = withSegments ? LastFlushed : -1;

@@ -148,8 +148,8 @@ internal sealed class SoundBatches : IDisposable
         return count < ManyOdd && Faults.Count < MaxFaults / 2;
     }
 
-    private bool HasItsEpoch(in BatchEntry batch) =>
-        batch.LeaderEpoch == -1 || _segment.EpochAt(batch.LastOffset) is var epoch && (epoch < 0 || epoch == batch.LeaderEpoch);
+    private bool HasItsEpoch(in BatchEntry batch) => batch.LeaderEpoch == -1
+        || (batch.LeaderEpoch >= 0 && _segment.EpochAt(batch.LastOffset) is var epoch && (epoch < 0 || epoch == batch.LeaderEpoch));
 
     private void AddFault(int endPosition, long endOffset, bool isCertain)
     {

@@ -1,24 +1,19 @@
-using Sluice.Protocol.Records;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
-using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Damage;
 
 /// <summary>
 /// Compares a log that is being opened with its inventory. A segment that is missing comes back as an empty file, so that neither the
-/// start of the log moves nor a gap looks like compaction. Only suspect segments are read, unless the inventory is lost.
+/// start of the log moves nor a gap looks like compaction. Only suspect segments are read, and those that the inventory lacks.
 /// </summary>
-internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnlyList<DiskEntry> asLeft, long nowMs)
+internal sealed class StartCheck(LogState state, LogOpenState opening, InventoryFile file, IReadOnlyList<DiskEntry> asLeft, long nowMs)
 {
-    private readonly InventoryFile _file = state.Damage.IsTracked && state.Directory.InventoryId is { } id
-        ? InventoryFile.Read(state.Directory.Disk, state.Path, asLeft, id)
-        : new();
-
+    private readonly InventoryFile _file = file;
     private readonly List<DamagedRange> _doubts = [];
 
     /// <summary>Everything below this offset was flushed, and never removed by a truncation.</summary>
@@ -33,10 +28,11 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     private (ListedSegment Active, uint EpochSum)? Closed =>
         opening.CleanShutdown && _file.Closed?.Active.EndOffset == opening.RecoveryPoint ? _file.Closed : null;
 
-    /// <summary>A clean stop leaves an inventory with each log that has records, unless the disk is full.</summary>
-    private bool IsInventoryLost => !_file.HasIntactLines && opening is { CleanShutdown: true, RecoveryPoint: > 0, IsRestored: false }
-        && state.Directory is { HadInventories: true, Space.IsShort: false }
-        && !asLeft.Any(static entry => InventoryScope.Of(entry.Name) is not null);
+    /// <summary>True if the inventory should account for all that was flushed, so that what it lacks proves nothing.</summary>
+    private bool IsExpected => state.Directory.ExpectsInventories && !opening.IsRestored;
+
+    /// <summary>False if a full disk may have kept lines out of the inventory.</summary>
+    private bool HadRoom => !state.Directory.Space.IsShort && _file.Scope == InventoryScope.Whole;
 
     /// <summary>Returns false if the checkpoint of leader epochs is not what the last run has left.</summary>
     public bool AreEpochsRight()
@@ -70,7 +66,6 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     public void CompareFiles(IReadOnlyDictionary<long, SegmentFound> orphans)
     {
         if (!state.Damage.IsTracked) return;
-        if (IsInventoryLost) DoubtAborted();
         foreach (ListedSegment listed in _file.Segments.Values)
         {
             // Deleted records come back if the checkpoint of the log start is lost. So no gap may stay between them.
@@ -95,15 +90,22 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
             bool isLost = end > opening.LogStartOffset && end <= RecoveryPoint && !opening.IsRestored && !IsCovered(baseOffset);
             if (isLost) state.Damage.Suspect(AddEmpty(baseOffset, orphans));
         }
+
+        if (IsExpected) CheckUnlistedAborted();
     }
 
     /// <summary>Before the recovery: asks the other replicas for a first segment that only the leader epochs remember.</summary>
     /// <param name="areEpochsLost">True if these came from the batches, so that nothing remembers where the log began.</param>
     public void DoubtStart(bool areEpochsLost)
     {
-        bool mayAsk = state.Damage.IsTracked && opening is { CleanShutdown: true, IsOnlyReplica: false } && Closed is null;
-        if (!mayAsk || state.Segments.Count == 0 || state.Epochs.Entries is not [var first, ..]) return;
-        long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : first.StartOffset, opening.LogStartOffset);
+        if (!state.Damage.IsTracked || opening.IsOnlyReplica || state.Segments.Count == 0) return;
+        bool isConfirmed = !_file.HasLostLines && (Closed is not null || state.Segments[0].Listed is not null);
+
+        // After a crash, the leader epochs may not know of the last retention.
+        bool mayAsk = opening.CleanShutdown || (IsExpected && HadRoom && RecoveryPoint >= state.Segments[0].BaseOffset);
+        if (isConfirmed || !mayAsk || state.Epochs.Entries is not [var first, ..]) return;
+        long deletedTo = Math.Max(opening.LogStartOffset, _file.StartOffset);
+        long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : first.StartOffset, deletedTo);
         if (start >= state.Segments[0].BaseOffset || state.Segments[0].BaseOffset - start > int.MaxValue) return;
         _doubts.Add(new DamagedRange(start, state.Segments[0].BaseOffset, IsCertain: false));
         AddEmpty(start, orphans: null).MustReachEnd = false;
@@ -125,7 +127,6 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
             if (Confirm(segment, isSealed: i < state.Segments.Count - 1, end)) listed++;
         }
 
-        if (state.Settings.IsCompact && opening.HasOtherReplicas && IsInventoryLost) DoubtCompactedGaps();
         foreach (DamagedRange doubt in _doubts) state.Damage.Add(doubt);
         if (_file.ReplayFrom is { } replay) state.Damage.DoubtProducers(replay);
         for (int i = 0; i < state.Segments.Count; i++)
@@ -136,7 +137,9 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
         // Recovery may have taken missing records for a gap.
         if (recoveredFrom >= 0 && state.Damage.Ranges.Any(range => range.EndOffset > recoveredFrom))
             state.Damage.DoubtProducers(recoveredFrom);
-        state.Inventory.Continue(_file, fits: listed == _file.Segments.Count && !(_file.Closed?.Active.EndOffset > state.LogEndOffset));
+        bool hasNewStart = IsExpected && !opening.CleanShutdown && listed == 0 && state.Segments[0].BaseOffset > _file.StartOffset;
+        bool isShorter = _file.Closed?.Active.EndOffset > state.LogEndOffset;
+        state.Inventory.Continue(_file, fits: listed == _file.Segments.Count && !hasNewStart && !isShorter);
     }
 
     /// <summary>Returns false, and takes the segment off the list, if recovery has made another one of it.</summary>
@@ -185,58 +188,40 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     }
 
     /// <summary>
-    /// Without an inventory, a gap behind a segment may come from a time when the topic was compacted. Only other replicas can tell.
+    /// Looks for a gap behind a segment that is not listed. Sluice leaves none, because its cleaner keeps the last batch of a segment. But
+    /// Apache Kafka does, in a topic that is or was compacted. So if that may have run last, only other replicas can tell.
     /// </summary>
     private void DoubtEnd(LogSegment segment, long endOffset)
     {
         bool mayHaveGaps = state.Settings.IsCompact || state.CleanerOffset > 0;
-        if (opening.IsOnlyReplica || mayHaveGaps || state.Directory.InventoryId is null) return;
+        bool isGapLoss = IsExpected && opening.HasOtherReplicas && (HadRoom || !mayHaveGaps) && endOffset <= RecoveryPoint
+            && endOffset - segment.BaseOffset <= int.MaxValue && (segment.SizeBytes > 0 || !IsDoubted(segment));
+        if (opening.IsOnlyReplica || (mayHaveGaps && !isGapLoss) || state.Directory.InventoryId is null) return;
         if (endOffset <= state.LogStartOffset) return;
 
         // A doubt is given up if the others are away for long. So an empty file between two others, or a damaged one, gets none.
         segment.MustReachEnd |= segment.Health != SegmentHealth.Sound || (segment.SizeBytes == 0 && segment != state.Segments[0]);
-        if (segment.MustReachEnd || !segment.TryReadNextOffset(out long next)) state.Damage.Suspect(segment);
+        bool isReadable = segment.TryReadNextOffset(out long next);
+        segment.MustReachEnd |= isGapLoss && next < endOffset;
+        if (segment.MustReachEnd || !isReadable) state.Damage.Suspect(segment);
         else if (next < endOffset) _doubts.Add(new DamagedRange(next, endOffset, IsCertain: false));
     }
 
+    private bool IsDoubted(LogSegment segment) => _doubts.Exists(doubt => doubt.FirstOffset == segment.BaseOffset);
+
     /// <summary>
-    /// Sluice's cleaner keeps the last batch of a segment, so a gap behind one is a loss, or from Apache Kafka. All the compacted part is
-    /// fetched, because records for the gap alone could lack their tombstones here.
+    /// Checks the transaction indexes that neither the inventory confirms nor recovery makes again. Without damage, these are only the
+    /// segments that were being flushed or replaced at a crash.
     /// </summary>
-    private void DoubtCompactedGaps()
+    private void CheckUnlistedAborted()
     {
-        for (int i = state.Segments.Count - 1; i > 0 && state.Segments[i].BaseOffset > state.LogStartOffset; i--)
+        bool hasUnlistedEnd = opening.CleanShutdown && Closed is null && RecoveryPoint > 0;
+        int count = hasUnlistedEnd ? state.Segments.Count : state.Segments.FloorIndex(RecoveryPoint);
+        for (int i = 0; i < count; i++)
         {
-            (LogSegment before, long end) = (state.Segments[i - 1], state.Segments[i].BaseOffset);
-            if (!before.TryReadNextOffset(out long next) || next >= end) continue;
-            _doubts.Add(new DamagedRange(state.LogStartOffset, Math.Max(end, state.CleanerOffset), IsCertain: false));
-            state.CleanerOffset = 0;
-            state.Damage.DoubtProducers(state.LogStartOffset);
-            return;
-        }
-    }
-
-    /// <summary>Nothing confirms the transaction indexes, so recovery must make those of all segments with markers again.</summary>
-    private void DoubtAborted()
-    {
-        for (int i = 0; i < state.Segments.Count; i++)
-        {
-            LogSegment segment = state.Segments[i];
-            using FileLease file = segment.Log.Acquire();
-            using var batches = new BatchStream(file, 0, segment.SizeBytes, checkSums: true);
-            (bool hasMarker, bool isOrdered, int soundBytes, long next) = (false, true, 0, segment.BaseOffset);
-            while (batches.MoveNext())
-            {
-                hasMarker |= RecordBatchHeader.TryRead(batches.Beginning, out RecordBatchHeader header) && header.IsControl;
-                isOrdered &= batches.Current.BaseOffset >= next;
-                (soundBytes, next) = (batches.Current.End, batches.Current.LastOffset + 1);
-            }
-
-            // An index may know more than a replay that lacks batches, or the producers before them.
-            if (!hasMarker || soundBytes < segment.SizeBytes) continue;
-            bool isWhole = isOrdered && next == state.Segments.EndOffset(i, opening.RecoveryPoint);
-            segment.HasWrongAborted = segment.Aborted.Entries.Count == 0
-                || (isWhole && (segment.BaseOffset == 0 || ProducerSnapshots.IsValid(state, segment.BaseOffset)));
+            (LogSegment segment, long end) = (state.Segments[i], state.Segments.EndOffset(i, RecoveryPoint));
+            if (segment.Listed is not null || end <= Math.Max(opening.LogStartOffset, _file.StartOffset)) continue;
+            if (segment.SizeBytes > 0 && segment.HasItsIndexes()) segment.HasWrongAborted = AbortedCheck.IsWrong(state, segment, end);
         }
     }
 

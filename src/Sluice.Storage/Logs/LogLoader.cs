@@ -51,8 +51,15 @@ internal sealed class LogLoader
             IReadOnlyList<DiskEntry> asLeft = disk.List(_state.Path);
             IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state, asLeft);
             _state.MayBeOnOtherVolume = !_state.Directory.Holds(listing);
+            InventoryFile inventory = _state.Damage.IsTracked && _state.Directory.InventoryId is { } id
+                ? InventoryFile.Read(disk, _state.Path, asLeft, id)
+                : new();
+
+            // Checkpoints know partitions only by name. A folder from another directory may be of a later topic with that name.
+            if (inventory.IsOfOtherId && _state.Directory.ExpectsInventories)
+                (_opening, _state.LogStartOffset, knownStart) = (_opening with { LogStartOffset = 0 }, 0, 0);
             if (LocalStartFile.BelongsTo(listing)) tiered = BeginAtLocalStart(ref listing);
-            _check = new StartCheck(_state, _opening, asLeft, _nowMs);
+            _check = new StartCheck(_state, _opening, inventory, asLeft, _nowMs);
             _opening = _opening with { RecoveryPoint = _check.RecoveryPoint, ListedEnd = _check.FlushedEnd };
             FindSegments(listing);
             LoadEpochs(out bool areLost);

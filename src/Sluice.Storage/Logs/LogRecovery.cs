@@ -59,7 +59,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
 
     /// <summary>
     /// Sets aside segments that somebody has put back after compaction had merged those around them. They would hide the newer records of
-    /// the merged segment. No checksum covers the offset of its last batch, so an index or the batch before must show the overlap, too.
+    /// the merged segment. No checksum covers the offset of its last batch, so the inventory, an index or the batch before must show the
+    /// overlap, too.
     /// </summary>
     private void SetAsideMerged()
     {
@@ -67,12 +68,13 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         {
             LogSegment before = state.Segments[i - 1];
             long baseOffset = state.Segments[i].BaseOffset;
-            bool isInIndex = Math.Max(before.Offsets.Last().Offset, before.Times.Last().Offset) >= baseOffset;
+            bool isShown = Math.Max(before.Offsets.Last().Offset, before.Times.Last().Offset) >= baseOffset
+                || (before.Listed?.EndOffset > baseOffset && state.Segments[i].Listed is null);
 
             // An ordinary start must not open the log files of all segments. One that is put back alone has no indexes.
-            if ((!isInIndex && state.Segments[i].HasItsIndexes()) || IsListedBorder(i)) continue;
+            if ((!isShown && state.Segments[i].HasItsIndexes()) || IsListedBorder(i)) continue;
             if (!before.TryReadNextOffset(out long end) || end <= baseOffset || end > state.Segments.Active.BaseOffset) continue;
-            if (isInIndex || before.ReadEndBeforeLastBatch() >= baseOffset) Remove(i--, 1, RecoveryLossKind.Covered);
+            if (isShown || before.ReadEndBeforeLastBatch() >= baseOffset) Remove(i--, 1, RecoveryLossKind.Covered);
         }
     }
 

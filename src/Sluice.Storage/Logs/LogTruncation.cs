@@ -81,7 +81,7 @@ internal static class LogTruncation
 
         // The new segment comes first, because recovery takes a log without any segment for one that has lost its records.
         if (state.Segments.HasBase(offset)) TruncateTo(state, offset, nowMs);
-        state.Inventory.Release(0, state.Segments.Count, cutsEnd: true);
+        state.Inventory.Release(0, state.Segments.Count, cutsEnd: true, newStart: offset);
         LogSegment first = state.Segments.HasBase(offset)
             ? state.Segments[state.Segments.FloorIndex(offset)]
             : LogSegment.Create(state.Directory, state.Path, offset, nowMs);

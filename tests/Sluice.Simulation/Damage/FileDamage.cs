@@ -53,10 +53,11 @@ internal sealed class FileDamage(ClusterWorld world, Prng random, LossGuard guar
             if (broker.LogDirs.Where(path => broker.Disk.DirectoryExists($"{path}/{partition}")).ToArray() is not [var directory]) break;
             var files = new ReplicaFiles(broker, directory, partition);
             var harm = (Harm)Math.Max(0, random.NextInt(4) - 1);
-            int kind = random.NextInt(20);
+            int kind = random.NextInt(22);
             if (kind < 11) HarmSegment(files, harm, others);
             else if (kind < 17) HarmSmallFile(files, harm, others);
             else if (kind < 19) HarmCheckpoint(files, harm);
+            else if (kind < 21) HarmWithInventory(files, harm, others);
             else if (TryAdd(new SpoiltRange(partition, broker.Id, 0, SpoiltRange.Endless), others)) DeleteFolder(files);
         }
         (broker.Disk.Faults, broker.Disk.Interleave) = (faults, interleave);
@@ -77,11 +78,7 @@ internal sealed class FileDamage(ClusterWorld world, Prng random, LossGuard guar
         bool isSound = !Ledger.HasSpoilt(broker.Id, files.Partition, whole.First, whole.End);
         if (!TryAdd(isSound ? files.FindRange(baseOffset, harm, batch)!.Value : whole, others)) return;
         Apply(broker, path, harm, position);
-        if (harm == Harm.Delete && random.NextInt(2) == 0)
-        {
-            foreach (DiskEntry file in ((IDisk)broker.Disk).List(files.Folder, SegmentFiles.Name(baseOffset, ".")).Where(IsLasting))
-                Apply(broker, $"{files.Folder}/{file.Name}", harm, position: 0);
-        }
+        if (harm == Harm.Delete && random.NextInt(2) == 0) DeleteSegment(files, baseOffset);
         if (broker.Process is null || harm == Harm.Delete) return;
         int end = Math.Min(bytes.Length, Math.Max(position + 1, start + RecordBatchHeader.Size));
         Ledger.OnChangedUnder(broker, harm == Harm.Flip ? AtomicFile.Read(broker.Disk, path)![start..end] : []);
@@ -101,6 +98,32 @@ internal sealed class FileDamage(ClusterWorld world, Prng random, LossGuard guar
         if (name == PartitionMetadataFile.Name && !TryAdd(none with { End = SpoiltRange.Endless }, others)) return;
         ApplyAnywhere(files.Broker, $"{files.Folder}/{name}", harm);
         if (!SegmentFiles.TryParseOffset(name, out _)) RequireRestart(files.Broker);
+    }
+
+    /// <summary>Takes records or aborted transactions from a flushed segment, and harms the inventory, which would show that.</summary>
+    private void HarmWithInventory(ReplicaFiles files, Harm harm, int[] others)
+    {
+        (SteppedMember broker, string inventory) = (files.Broker, $"{files.Folder}/{InventoryFile.Name}");
+        string? name = AnyFile(broker, files.Folder, static file => KindOf(file.Name) is SegmentFiles.Log or SegmentFiles.TransactionIndex);
+        if (name is null || !SegmentFiles.TryParseOffset(name, out long baseOffset) || !broker.Disk.FileExists(inventory)) return;
+        if (files.FindCheckpointed(baseOffset) is not { } range || !Ledger.HaveCopies(range, others) || !Ledger.TryForget(broker.Id)) return;
+        Ledger.Add(range);
+        ApplyAnywhere(broker, inventory, harm);
+        RequireRestart(broker);
+        if (random.NextInt(2) == 0)
+        {
+            DeleteSegment(files, baseOffset);
+            return;
+        }
+
+        ApplyAnywhere(broker, $"{files.Folder}/{name}", KindOf(name) == SegmentFiles.Log ? Harm.Shorten : (Harm)random.NextInt(3));
+        if (broker.Process is not null) Ledger.OnChangedUnder(broker, []);
+    }
+
+    private void DeleteSegment(ReplicaFiles files, long baseOffset)
+    {
+        foreach (DiskEntry file in ((IDisk)files.Broker.Disk).List(files.Folder, SegmentFiles.Name(baseOffset, ".")).Where(IsLasting))
+            Apply(files.Broker, $"{files.Folder}/{file.Name}", Harm.Delete, position: 0);
     }
 
     private void HarmCheckpoint(ReplicaFiles files, Harm harm)

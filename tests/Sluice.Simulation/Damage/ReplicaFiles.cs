@@ -11,6 +11,9 @@ internal sealed record ReplicaFiles(SteppedMember Broker, string Directory, Topi
 {
     public string Folder => $"{Directory}/{Partition}";
 
+    private long RecoveryPoint => new OffsetCheckpointFile(Broker.Disk, $"{Directory}/{OffsetCheckpointFile.RecoveryPointName}")
+        .ReadOrEmpty(out _).GetValueOrDefault(Partition);
+
     private bool WasClosed => Broker.Process is null && new CleanShutdownFile(Broker.Disk, Directory).Exists;
 
     /// <summary>Returns the offsets that a harm at a position of a log file takes, or null if no start could notice it.</summary>
@@ -20,14 +23,17 @@ internal sealed record ReplicaFiles(SteppedMember Broker, string Directory, Topi
     public SpoiltRange? FindRange(long baseOffset, Harm harm, PlacedBatch? batch)
     {
         long? next = NextBase(baseOffset);
-        var point = new OffsetCheckpointFile(Broker.Disk, $"{Directory}/{OffsetCheckpointFile.RecoveryPointName}");
-        long flushed = point.ReadOrEmpty(out _).GetValueOrDefault(Partition);
+        long flushed = RecoveryPoint;
         bool isListed = IsListed(baseOffset);
         if (harm != Harm.Flip && !IsAccountedFor(baseOffset)) return null;
         long first = harm == Harm.Delete ? baseOffset : batch?.EndBefore ?? baseOffset;
         long end = (harm == Harm.Flip ? batch?.NextBase : null) ?? next ?? (WasClosed && flushed > 0 ? flushed : SpoiltRange.Endless);
         return new SpoiltRange(Partition, Broker.Id, first, isListed || end <= flushed ? end : SpoiltRange.Endless);
     }
+
+    /// <summary>Returns the offsets of a sealed segment, or null unless the checkpoint says that it was flushed.</summary>
+    public SpoiltRange? FindCheckpointed(long baseOffset) =>
+        NextBase(baseOffset) is { } next && next <= RecoveryPoint ? new SpoiltRange(Partition, Broker.Id, baseOffset, next) : null;
 
     /// <summary>False for a sealed segment that the inventory doesn't have yet, so that no start could notice a loss.</summary>
     public bool IsAccountedFor(long baseOffset) => NextBase(baseOffset) is null || IsListed(baseOffset);

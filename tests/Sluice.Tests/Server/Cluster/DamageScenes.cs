@@ -22,6 +22,20 @@ internal static class DamageScenes
         return cluster;
     }
 
+    /// <summary>The lag keeps the cleaner from merging the segments.</summary>
+    public static DamagedCluster WriteKeys()
+    {
+        var cluster = new DamagedCluster(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", "1000000000000"));
+        for (int i = 1; i <= 18; i++)
+        {
+            cluster.WriteWithKey();
+            if (i % PerSegment == 0) cluster.Roll();
+        }
+
+        cluster.WaitUntilSound();
+        return cluster;
+    }
+
     public static void Replace(SteppedMember member, string path, string old, string changed)
     {
         string text = Encoding.ASCII.GetString(AtomicFile.Read(member.Disk, path)!);

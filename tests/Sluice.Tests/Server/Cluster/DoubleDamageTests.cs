@@ -32,29 +32,11 @@ public sealed class DoubleDamageTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(PerSegment)]
-    public void A_segment_that_is_lost_with_the_inventory_is_not_taken_for_compaction(int baseOffset)
-    {
-        DamagedCluster cluster = WriteKeys();
-        SteppedMember harmed = cluster.Replicas[1];
-
-        cluster.Restart(harmed, () =>
-        {
-            DeleteSegment(harmed, baseOffset);
-            harmed.Disk.DeleteFile(Inventory);
-        });
-
-        cluster.WaitUntilSound();
-        cluster.AssertServesAll(harmed);
-    }
-
-    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Nothing_is_fetched_without_a_gap_or_for_one_that_Apache_Kafka_may_have_left(bool hasKafkaRun)
     {
-        DamagedCluster cluster = WriteKeys();
+        DamagedCluster cluster = DamageScenes.WriteKeys();
         SteppedMember member = cluster.Replicas[1];
 
         cluster.Restart(member, () =>
@@ -125,7 +107,7 @@ public sealed class DoubleDamageTests
     [Fact]
     public void A_segment_stays_although_a_batch_and_an_index_before_it_seem_to_reach_into_it()
     {
-        DamagedCluster cluster = WriteKeys();
+        DamagedCluster cluster = DamageScenes.WriteKeys();
         SteppedMember harmed = cluster.Replicas[1];
 
         cluster.Restart(harmed, () =>
@@ -136,19 +118,5 @@ public sealed class DoubleDamageTests
 
         cluster.WaitUntilSound();
         cluster.AssertServesAll(harmed);
-    }
-
-    /// <summary>The lag keeps the cleaner from merging the segments.</summary>
-    private static DamagedCluster WriteKeys()
-    {
-        var cluster = new DamagedCluster(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", "1000000000000"));
-        for (int i = 1; i <= 18; i++)
-        {
-            cluster.WriteWithKey();
-            if (i % PerSegment == 0) cluster.Roll();
-        }
-
-        cluster.WaitUntilSound();
-        return cluster;
     }
 }
