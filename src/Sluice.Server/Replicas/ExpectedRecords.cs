@@ -23,7 +23,10 @@ internal readonly record struct ExpectedRecords(long EndOffset, bool IsLogNew, b
     public static ExpectedRecords Recall(Partition partition, int leaderEpoch)
     {
         if (partition.HasBeenInSync || partition.Log is not { Directory.IsOffline: false } log) return default;
-        var found = new ExpectedRecords(Math.Max(log.Opening.HighWatermark, log.Opening.RecoveryPoint), !log.Opening.IsTopicIdStored);
+
+        // Flushed records that the start has found may have been truncated since, because they were never committed.
+        long flushed = log.FirstLostOffset is null ? 0 : log.Opening.RecoveryPoint;
+        var found = new ExpectedRecords(Math.Max(log.Opening.HighWatermark, flushed), !log.Opening.IsTopicIdStored);
         long end = 0;
         partition.UseLog(ref end, static (open, _, ref result) => result = open.LogEndOffset);
         try

@@ -85,16 +85,17 @@ internal sealed class ReplicaLoader(
         foreach (TopicPartition moved in _logs.Keys) _missing.Remove(moved); // the checkpoints of its old directory may still contain it
         foreach ((TopicPartition partition, string path, LogDirectory directory) in _leftBehind) RemoveOld(partition, path, directory);
         foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNeeded(copy, directory);
-        foreach (LogDirectory directory in services.Directories) NoteBoot(directory);
+        foreach (LogDirectory directory in services.Directories) NoteOpened(directory);
         caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves)));
     }
 
-    private void NoteBoot(LogDirectory directory)
+    private void NoteOpened(LogDirectory directory)
     {
         if (_isCancelled || directory.IsOffline || _missing.Values.Any(one => one.Directory == directory && one.NeedsRecovery)) return;
         try
         {
             new BootFile(directory.Disk, directory.Path).Write();
+            InventoryId.MarkComplete(directory);
         }
         catch (DiskException failure)
         {

@@ -19,15 +19,12 @@ internal sealed class CheckpointSums(IDisk disk, string checkpoint, Func<string?
     private string Path => checkpoint + Suffix;
 
     /// <summary>Returns false if the checkpoint is not what was written. An empty one says nothing that could be wrong.</summary>
-    public bool Allow(ReadOnlySpan<byte> content) =>
-        content.IsEmpty || Read()?.Contains(Text(Crc32C.Compute(content)), StringComparison.Ordinal) != false;
-
-    /// <summary>Returns the checksums that the checkpoint may have, or null if the file doesn't count.</summary>
-    public string? Read()
+    public bool Allow(ReadOnlySpan<byte> content)
     {
-        if (inventoryId() is not { } id || !(disk.Find(Path)?.Length < 100)) return null;
+        if (content.IsEmpty || inventoryId() is not { } id || !(disk.Find(Path)?.Length < 100)) return true;
         string line = Encoding.ASCII.GetString(AtomicFile.Read(disk, Path) ?? []);
-        return line.Split(' ', 2) is [var own, var sums] && own == Text(SumOf(id, sums)) ? sums : null;
+        return line.Split(' ', 2) is not [var own, var sums] || own != Text(SumOf(id, sums))
+            || sums.Contains(Text(Crc32C.Compute(content)), StringComparison.Ordinal);
     }
 
     /// <summary>Replaces the checkpoint durably.</summary>

@@ -43,9 +43,6 @@ public sealed class OffsetCheckpointFile(IDisk disk, string path)
     /// <summary>Without the id of the directory's inventories, no checksum is compared or kept.</summary>
     internal Func<string?> InventoryId { get; init; } = static () => null;
 
-    /// <summary>True if it was written with the current id.</summary>
-    internal bool HasChecksum => Sums.Read() is not null;
-
     private CheckpointSums Sums => field ??= new CheckpointSums(disk, Path, InventoryId);
 
     /// <summary>Returns the entries; none if the file does not exist. Throws <see cref="CheckpointFormatException"/>.</summary>

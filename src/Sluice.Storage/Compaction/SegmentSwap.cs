@@ -27,7 +27,7 @@ internal static class SegmentSwap
         LogSegment segment = cleaned.Segment;
         int at = state.Segments.FloorIndex(old[0].BaseOffset);
         if (!state.Segments.HasAt(at, old) || !cleaned.IsThere()) return false;
-        state.Inventory.Release(at, old.Length);
+        state.Inventory.ReleaseForSwap(at, old.Length);
         Rename(state, segment, SegmentFiles.Cleaned, SegmentFiles.Swap);
         state.Directory.Disk.SyncDirectory(state.Path);
         using (state.Lock.EnterScope())

@@ -10,7 +10,7 @@ namespace Sluice.Storage.Damage;
 internal static class AbortedCheck
 {
     /// <summary>Reads a whole segment. Returns true if recovery would make a better index than the one that it has.</summary>
-    public static bool IsWrong(LogState state, LogSegment segment, long endOffset)
+    public static bool IsWrong(LogState state, LogSegment segment, long endOffset, bool isTiered)
     {
         List<AbortedTxn> found = [], known = [];
         ProducerStates producers = state.Directory.CreateProducerStates();
@@ -29,11 +29,12 @@ internal static class AbortedCheck
 
         producers.Release();
 
-        // An index may know more than a replay that lacks batches, or the producers before them.
+        // An index may know more than a replay that lacks batches, or the producers before them. Recovery finds those in the
+        // earlier segments, unless these are in the remote store.
         if (!hasMarker || soundBytes < segment.SizeBytes) return false;
         bool knowsProducers = hasSnapshot || segment.BaseOffset == 0;
         if (segment.Aborted.Entries.Count == 0) return found.Count > 0 || !knowsProducers;
         segment.Aborted.Collect(0, long.MaxValue, known);
-        return knowsProducers && next == endOffset && !found.SequenceEqual(known);
+        return next == endOffset && (knowsProducers ? !found.SequenceEqual(known) : !isTiered);
     }
 }

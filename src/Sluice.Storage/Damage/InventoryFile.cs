@@ -18,6 +18,7 @@ namespace Sluice.Storage.Damage;
 /// offsets | base offset | bytes | the sum of the last offsets of its batches, behind the line of a segment of a compacted log
 /// closed  | as a segment, for the active segment at the last clean stop | CRC-32C of the leader epochs
 /// epoch   | a leader epoch with flushed records | its first offset | the epoch before it, or itself
+/// swap    | first offset | end offset of the segments that are being replaced
 /// damage  | first offset | end offset | 1 if it is certain, or 0
 /// replay  | the offset from which producers and transactions must be computed again
 /// </code>
@@ -25,6 +26,8 @@ namespace Sluice.Storage.Damage;
 internal sealed class InventoryFile
 {
     public const string Name = "segment-inventory";
+
+    private (long First, long End) _swapped;
 
     public InventoryScope Scope { get; private init; } = InventoryScope.Whole;
 
@@ -46,6 +49,9 @@ internal sealed class InventoryFile
 
     /// <summary>True if a line is damaged, or of another id.</summary>
     public bool HasLostLines { get; private set; }
+
+    /// <summary>True if a crash has interrupted a swap.</summary>
+    public bool IsSwapping => _swapped != default;
 
     /// <summary>False if the whole file is of another id.</summary>
     public bool HasIntactLines { get; private set; }
@@ -83,6 +89,9 @@ internal sealed class InventoryFile
         return file;
     }
 
+    /// <summary>Returns true if a segment is not listed because it was about to be deleted or replaced.</summary>
+    public bool WasReleased(long baseOffset) => baseOffset < StartOffset || (baseOffset >= _swapped.First && baseOffset < _swapped.End);
+
     /// <summary>Returns true if the inventory of a folder was written for a topic.</summary>
     public static bool IsOfTopic(LogDirectory directory, string folder, Uuid topicId)
     {
@@ -115,6 +124,8 @@ internal sealed class InventoryFile
         Line(state.Directory, "epoch", entry.Epoch, entry.StartOffset, epochBefore);
 
     public static string StartLine(LogState state, long offset) => offset > 0 ? Line(state.Directory, "start", offset) : "";
+
+    public static string SwapLine(LogState state, long first, long end) => Line(state.Directory, "swap", first, end);
 
     public static string ReplayLine(LogState state, long offset) => Line(state.Directory, "replay", offset);
 
@@ -162,6 +173,9 @@ internal sealed class InventoryFile
                 return true;
             case ("start", [var offset]):
                 StartOffset = offset;
+                return true;
+            case ("swap", [var first, var end]):
+                _swapped = (first, end);
                 return true;
             case ("replay", [var offset]):
                 ReplayFrom = offset;

@@ -16,6 +16,9 @@ public static class InventoryId
     /// <summary>The name of the file in a log directory.</summary>
     public const string FileName = OffsetCheckpointFile.HighWatermarkName + AtomicFile.StageSuffix;
 
+    /// <summary>A copy of that file, which says that all logs were opened with the id, and so have got their inventories.</summary>
+    private const string CompleteName = ".sluice_inventories";
+
     private const string Title = "Sluice's segment inventories in this directory have the id ";
 
     /// <summary>Reads the id or makes a new one, before any log of the directory is opened. Throws <see cref="DiskException"/>.</summary>
@@ -25,7 +28,7 @@ public static class InventoryId
         string? known = Read(directory.Disk, directory.Path);
         directory.HadInventories = known is not null;
         directory.InventoryId = known ?? LogDirectoryIdentity.NewDirectoryId(directory.Random).ToString();
-        directory.ExpectsInventories = directory.RecoveryPoints.HasChecksum;
+        directory.ExpectsInventories = known is not null && known == ReadId(directory.Disk, $"{directory.Path}/{CompleteName}");
         try
         {
             if (known is null) AtomicFile.Write(directory.Disk, path, Encoding.ASCII.GetBytes($"{Title}{directory.InventoryId}\n"));
@@ -36,10 +39,31 @@ public static class InventoryId
         }
     }
 
-    /// <summary>Returns null if the log directory has none.</summary>
-    internal static string? Read(IDisk disk, string directory)
+    /// <summary>
+    /// Call it when all logs of the directory are open. The file is not flushed, so that the system writes the new inventories first.
+    /// Throws <see cref="DiskException"/>.
+    /// </summary>
+    public static void MarkComplete(LogDirectory directory)
     {
-        string path = $"{directory}/{FileName}";
+        if (directory.ExpectsInventories || directory.Space.IsShort) return;
+        try
+        {
+            string path = $"{directory.Path}/{CompleteName}";
+            directory.Disk.DeleteFile(path);
+            using IDiskFile file = directory.Disk.Open(path, DiskOpenMode.CreateNew);
+            file.WriteAt(0, Encoding.ASCII.GetBytes($"{Title}{directory.InventoryId}\n"));
+        }
+        catch (DiskException failure) when (failure.IsLackOfSpace)
+        {
+            // The next start tries again.
+        }
+    }
+
+    /// <summary>Returns null if the log directory has none.</summary>
+    internal static string? Read(IDisk disk, string directory) => ReadId(disk, $"{directory}/{FileName}");
+
+    private static string? ReadId(IDisk disk, string path)
+    {
         bool isSmall = disk.Find(path)?.Length < 2 * Title.Length;
         string text = isSmall ? Encoding.ASCII.GetString(AtomicFile.Read(disk, path) ?? []) : "";
         bool isOurs = text.StartsWith(Title, StringComparison.Ordinal) && Uuid.TryParse(text[Title.Length..].TrimEnd(), out _);

@@ -18,6 +18,7 @@ internal sealed class SegmentInventory(LogState state)
     private (ListedSegment Active, uint EpochSum)? _closed;
     private (DamagedRange[] Ranges, long? ReplayFrom) _savedDamage = ([], null);
     private InventoryScope _scope = InventoryScope.Whole;
+    private string? _swapLine;
     private long _startOffset; // the segments below it were deleted, or are being deleted
     private long _epochsEnd; // the epochs that begin below it are listed
     private bool _mustRewrite; // because the file lacks lines, ends within one, or counts only in part
@@ -32,7 +33,7 @@ internal sealed class SegmentInventory(LogState state)
 
     private int LastFlushed => state.Segments.FloorIndex(Math.Min(state.RecoveryPoint, state.IndexedEnd)) - 1;
 
-    private string TopicLine => InventoryFile.TopicLine(state.Directory, state.TopicId);
+    private string FirstLines => InventoryFile.TopicLine(state.Directory, state.TopicId) + InventoryFile.StartLine(state, _startOffset);
 
     private string Path => $"{state.Path}/{_scope.FileName}";
 
@@ -45,8 +46,8 @@ internal sealed class SegmentInventory(LogState state)
         bool hasAllEpochs = file.Epochs.Entries is [var first, ..] && file.Epochs.EndOffset <= state.RecoveryPoint
             && state.Epochs.EpochAt(first.StartOffset - 1) < 0;
         _epochsEnd = hasAllEpochs ? file.Epochs.EndOffset : 0;
-        bool isDamaged = file.IsTorn || (file.HasLostLines && file.HasIntactLines);
-        if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || isDamaged || file.NeedlessLines > MaxNeedlessLines)
+        bool isUnfit = file.IsTorn || file.IsSwapping || (file.HasLostLines && file.HasIntactLines);
+        if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || isUnfit || file.NeedlessLines > MaxNeedlessLines)
         {
             // Lines that are only appended are not flushed, so a power cut would leave the new file with less than the old one had.
             if (IsKept) ListFlushed();
@@ -122,6 +123,14 @@ internal sealed class SegmentInventory(LogState state)
         else RewriteOrNarrow(0, index == 0 ? 0 : state.Segments[index].BaseOffset);
     }
 
+    /// <summary>The same for sealed segments that a swap replaces. They may have gaps from Apache Kafka, which are no loss.</summary>
+    public void ReleaseForSwap(int index, int count)
+    {
+        _swapLine = InventoryFile.SwapLine(state, state.Segments[index].BaseOffset, state.Segments[index + count].BaseOffset);
+        Release(index, count);
+        _swapLine = null;
+    }
+
     /// <summary>Makes the damaged ranges durable, if they have changed.</summary>
     public void SaveDamage()
     {
@@ -155,7 +164,7 @@ internal sealed class SegmentInventory(LogState state)
     private bool TryWrite()
     {
         if (!IsKept) return true;
-        var lines = new StringBuilder(TopicLine).Append(InventoryFile.StartLine(state, _startOffset));
+        var lines = new StringBuilder(FirstLines).Append(_swapLine);
         using (state.Lock.EnterScope())
         {
             _savedDamage = (state.Damage.Ranges, state.Damage.ReplayFrom);
@@ -259,7 +268,7 @@ internal sealed class SegmentInventory(LogState state)
         {
             using IDiskFile file = state.Directory.Disk.Open(Path, DiskOpenMode.OpenOrCreate);
             long end = file.Length;
-            file.WriteAt(end, Encoding.ASCII.GetBytes(end == 0 ? TopicLine + lines : lines));
+            file.WriteAt(end, Encoding.ASCII.GetBytes(end == 0 ? FirstLines + lines : lines));
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {

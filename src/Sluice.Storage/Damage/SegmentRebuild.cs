@@ -59,9 +59,6 @@ public sealed class SegmentRebuild : IDisposable
     /// <summary>True if the own records among the wanted ones may have wrong offsets, which the new segment would hide for good.</summary>
     public bool MayBeShifted => _shifted.Within(Wanted.FirstOffset, Wanted.EndOffset).Length > 0;
 
-    /// <summary>True if the old segment is empty, so that to keep it would turn the wanted offsets into a gap for good.</summary>
-    public bool HasNoRecords => _old.SizeBytes == 0;
-
     /// <summary>The offsets that were given up, here or by the replica that was asked for them.</summary>
     public List<DamagedRange> Lost { get; } = [];
 

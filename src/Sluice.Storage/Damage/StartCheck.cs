@@ -3,6 +3,7 @@ using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Damage;
@@ -28,11 +29,11 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     private (ListedSegment Active, uint EpochSum)? Closed =>
         opening.CleanShutdown && _file.Closed?.Active.EndOffset == opening.RecoveryPoint ? _file.Closed : null;
 
-    /// <summary>True if the inventory should account for all that was flushed, so that what it lacks proves nothing.</summary>
-    private bool IsExpected => state.Directory.ExpectsInventories && !opening.IsRestored;
-
-    /// <summary>False if a full disk may have kept lines out of the inventory.</summary>
-    private bool HadRoom => !state.Directory.Space.IsShort && _file.Scope == InventoryScope.Whole;
+    /// <summary>
+    /// True if the inventory should account for all that was flushed, so that what it lacks must be checked. A full disk keeps lines out.
+    /// </summary>
+    private bool IsExpected => state.Directory is { ExpectsInventories: true, Space.IsShort: false } && !opening.IsRestored
+        && _file.Scope == InventoryScope.Whole && !_file.IsOfOtherId;
 
     /// <summary>Returns false if the checkpoint of leader epochs is not what the last run has left.</summary>
     public bool AreEpochsRight()
@@ -99,16 +100,17 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     public void DoubtStart(bool areEpochsLost)
     {
         if (!state.Damage.IsTracked || opening.IsOnlyReplica || state.Segments.Count == 0) return;
-        bool isConfirmed = !_file.HasLostLines && (Closed is not null || state.Segments[0].Listed is not null);
 
-        // After a crash, the leader epochs may not know of the last retention.
-        bool mayAsk = opening.CleanShutdown || (IsExpected && HadRoom && RecoveryPoint >= state.Segments[0].BaseOffset);
-        if (isConfirmed || !mayAsk || state.Epochs.Entries is not [var first, ..]) return;
+        // After a crash, the leader epochs may not know of the last retention. Only the inventory does.
+        bool isLoss = IsExpected && RecoveryPoint >= state.Segments[0].BaseOffset;
+        if (!(isLoss || (opening.CleanShutdown && Closed is null)) || state.Epochs.Entries is not [var first, ..]) return;
         long deletedTo = Math.Max(opening.LogStartOffset, _file.StartOffset);
         long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : first.StartOffset, deletedTo);
         if (start >= state.Segments[0].BaseOffset || state.Segments[0].BaseOffset - start > int.MaxValue) return;
-        _doubts.Add(new DamagedRange(start, state.Segments[0].BaseOffset, IsCertain: false));
-        AddEmpty(start, orphans: null).MustReachEnd = false;
+        LogSegment lost = AddEmpty(start, orphans: null);
+        lost.MustReachEnd = isLoss;
+        if (isLoss) state.Damage.Suspect(lost);
+        else _doubts.Add(new DamagedRange(start, state.Segments[1].BaseOffset, IsCertain: false));
     }
 
     /// <summary>When the log is open: surveys what is suspect, and brings the inventory up to date.</summary>
@@ -194,7 +196,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     private void DoubtEnd(LogSegment segment, long endOffset)
     {
         bool mayHaveGaps = state.Settings.IsCompact || state.CleanerOffset > 0;
-        bool isGapLoss = IsExpected && opening.HasOtherReplicas && (HadRoom || !mayHaveGaps) && endOffset <= RecoveryPoint
+        bool isGapLoss = IsExpected && opening.HasOtherReplicas && endOffset <= RecoveryPoint && !_file.WasReleased(segment.BaseOffset)
             && endOffset - segment.BaseOffset <= int.MaxValue && (segment.SizeBytes > 0 || !IsDoubted(segment));
         if (opening.IsOnlyReplica || (mayHaveGaps && !isGapLoss) || state.Directory.InventoryId is null) return;
         if (endOffset <= state.LogStartOffset) return;
@@ -202,7 +204,12 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
         // A doubt is given up if the others are away for long. So an empty file between two others, or a damaged one, gets none.
         segment.MustReachEnd |= segment.Health != SegmentHealth.Sound || (segment.SizeBytes == 0 && segment != state.Segments[0]);
         bool isReadable = segment.TryReadNextOffset(out long next);
-        segment.MustReachEnd |= isGapLoss && next < endOffset;
+        if (isGapLoss && next < endOffset)
+        {
+            segment.MustReachEnd = true;
+            state.Damage.DoubtProducers(segment.BaseOffset); // nothing says which markers were in the gap
+        }
+
         if (segment.MustReachEnd || !isReadable) state.Damage.Suspect(segment);
         else if (next < endOffset) _doubts.Add(new DamagedRange(next, endOffset, IsCertain: false));
     }
@@ -221,7 +228,8 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
         {
             (LogSegment segment, long end) = (state.Segments[i], state.Segments.EndOffset(i, RecoveryPoint));
             if (segment.Listed is not null || end <= Math.Max(opening.LogStartOffset, _file.StartOffset)) continue;
-            if (segment.SizeBytes > 0 && segment.HasItsIndexes()) segment.HasWrongAborted = AbortedCheck.IsWrong(state, segment, end);
+            if (segment.SizeBytes > 0 && segment.HasItsIndexes())
+                segment.HasWrongAborted = AbortedCheck.IsWrong(state, segment, end, isTiered: LocalStartFile.BelongsTo(asLeft));
         }
     }
 

@@ -92,7 +92,7 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>True if <see cref="InventoryId"/> is that of the last run, which has therefore kept inventories.</summary>
     internal bool HadInventories { get; set; }
 
-    /// <summary>True if a run with that id has also come to its first checkpoint, so that it has listed the segments of all logs.</summary>
+    /// <summary>True if a run with that id has also opened all logs, and so has listed their segments.</summary>
     internal bool ExpectsInventories { get; set; }
 
     /// <summary>The marker that a clean stop leaves.</summary>

@@ -56,7 +56,7 @@ internal sealed class LogLoader
                 : new();
 
             // Checkpoints know partitions only by name. A folder from another directory may be of a later topic with that name.
-            if (inventory.IsOfOtherId && _state.Directory.ExpectsInventories)
+            if (_opening.IsAssignedElsewhere && inventory.IsOfOtherId && _state.Directory.ExpectsInventories)
                 (_opening, _state.LogStartOffset, knownStart) = (_opening with { LogStartOffset = 0 }, 0, 0);
             if (LocalStartFile.BelongsTo(listing)) tiered = BeginAtLocalStart(ref listing);
             _check = new StartCheck(_state, _opening, inventory, asLeft, _nowMs);

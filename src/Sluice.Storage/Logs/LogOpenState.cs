@@ -36,6 +36,9 @@ public readonly record struct LogOpenState(
     /// </summary>
     public bool DistrustsGaps { get; init; }
 
+    /// <summary>True if the metadata has the replica in another log directory.</summary>
+    public bool IsAssignedElsewhere { get; init; }
+
     /// <summary>True if only the process has ended, and the machine has kept what was not flushed.</summary>
     public bool IsSameBoot { get; init; }
 

@@ -92,7 +92,7 @@ public sealed class FutureLog
             CopyRest(buffer);
             Replace();
             _state.Inventory.Rewrite();
-            _state.Inventory.List();
+            _state.Inventory.ListDurably();
             return MoveStep.Done;
         }
         catch (DiskException failure)

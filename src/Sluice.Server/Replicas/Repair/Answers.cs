@@ -29,9 +29,6 @@ internal sealed class Answers(long offset)
     public long? ExpiredTo => AreComplete && _refusals.Count > 0 && Records.All(static records => records.Length == 0)
         && Math.Min(_refusals.Max(static one => one.LogStartOffset), NextChance) is var start && start > offset ? start : null;
 
-    /// <summary>True if the log of one of them starts behind the offset.</summary>
-    public bool HasOneDeleted => _refusals.Exists(one => one.LogStartOffset > offset);
-
     /// <summary>The next offset that one of them may have.</summary>
     public long NextChance => _refusals.Where(static one => one.ErrorCode != 0)
         .Select(static one => Math.Max(one.LogStartOffset, one.LastStableOffset))

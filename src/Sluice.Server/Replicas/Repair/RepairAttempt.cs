@@ -139,8 +139,7 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
     private void OnNotSupplied(SegmentRebuild rebuild, Answers answers)
     {
         bool isAccepted = context.AcceptsLoss && answers.Undecided.Count == 0;
-        bool needsAllAnswers = rebuild.MayBeShifted || (rebuild.HasNoRecords && !answers.HasOneDeleted);
-        bool mayKeepOwn = !rebuild.Wanted.IsCertain && (answers.AreComplete || !needsAllAnswers);
+        bool mayKeepOwn = !rebuild.Wanted.IsCertain && (answers.AreComplete || !rebuild.MayBeShifted);
         if (!answers.AreComplete && !isAccepted && context.Lane.Now < context.PatienceEnd)
         {
             RebuildFrom(rebuild.EndOffset);

@@ -1,5 +1,7 @@
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Damage;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Segments;
 using Xunit;
 using static Sluice.Tests.Server.Cluster.DamagedCluster;
@@ -112,22 +114,44 @@ public sealed class LostInventoryTests
     }
 
     [Fact]
-    public void A_folder_from_another_directory_does_not_get_the_log_start_that_was_noted_for_its_name()
+    public void A_gap_from_Apache_Kafka_is_no_loss_after_a_crash_in_a_swap()
     {
-        var cluster = new DamagedCluster();
-        cluster.Write(8);
-        (SteppedMember member, SteppedMember other) = (cluster.Replicas[1], cluster.Replicas[2]);
-        cluster.Stop(other);
-
+        DamagedCluster cluster = DamageScenes.WriteKeys();
+        SteppedMember member = cluster.Replicas[1];
         cluster.Restart(member, () =>
         {
-            new OffsetCheckpointFile(member.Disk, $"/data/{OffsetCheckpointFile.LogStartName}").Write([new(new(Topic, 0), 7)]);
-            AtomicFile.Write(member.Disk, Inventory, AtomicFile.Read(other.Disk, Inventory)!);
+            member.Disk.DeleteFile($"/data/{InventoryId.FileName}");
+            DeleteSegment(member, PerSegment);
         });
 
-        cluster.Start(other);
         cluster.WaitUntilSound();
-        cluster.AssertServesAll(member);
+        var log = Replica(member).Log!;
+        member.Disk.Faults = new FailingSwap();
+        cluster.Leader().Connect().AlterTopic(Topic, ("min.compaction.lag.ms", "0"));
+        cluster.WaitFor(() => log.Directory.IsOffline);
+        member.Kill();
+        member.Disk.Faults = null;
+        cluster.Start(member);
+
+        cluster.WaitUntilSound();
+        Assert.Equal(0, cluster.CountLines("Found damage"));
+    }
+
+    [Fact]
+    public void A_first_segment_is_missed_although_a_stop_has_begun_a_new_inventory()
+    {
+        DamagedCluster cluster = DamageScenes.WriteKeys();
+        SteppedMember harmed = cluster.Replicas[1];
+        cluster.Restart(harmed, static () => { });
+        cluster.WriteWithKey();
+        cluster.WaitUntilSound();
+
+        DeleteSegment(harmed, 0);
+        harmed.Disk.DeleteFile(Inventory);
+        cluster.Restart(harmed, static () => { });
+
+        cluster.WaitUntilSound();
+        cluster.AssertServesAll(harmed);
     }
 
     [Fact]
@@ -181,5 +205,13 @@ public sealed class LostInventoryTests
         if (loss == Loss.Deleted) member.Disk.DeleteFile(Inventory);
         else if (loss == Loss.Shortened) AtomicFile.Write(member.Disk, Inventory, text.AsSpan(0, Array.IndexOf(text, (byte)'\n') + 1));
         else DamageScenes.Replace(member, Inventory, $"segment {baseOffset} ", $"sdgment {baseOffset} ");
+    }
+
+    private sealed class FailingSwap : IDiskFaults
+    {
+        public DiskFault Before(in DiskOperation operation) =>
+            operation.Kind == DiskOperationKind.Rename && operation.Path.EndsWith(SegmentFiles.Cleaned, StringComparison.Ordinal)
+                ? new DiskFault(DiskFailure.Io)
+                : default;
     }
 }

@@ -64,6 +64,22 @@ public sealed class ReplicaMoveTests : IDiskFaults
     }
 
     [Fact]
+    public void A_folder_that_is_moved_by_hand_does_not_get_the_log_start_that_its_new_directory_has_for_its_name()
+    {
+        _node.RunUntil(() => _node.Node!.View.Image.Topics.Partition(Topic, 0)!.DirectoryOf(1) == Replica.Directory!.Id);
+        _node.Stop();
+        new OffsetCheckpointFile(_node.Disk, $"/b/{OffsetCheckpointFile.LogStartName}").Write([new(new(Topic, 0), 3)]);
+
+        _node.Disk.CreateDirectory("/b/t-0");
+        foreach (DiskEntry file in _node.Disk.List("/a/t-0"))
+            AtomicFile.Write(_node.Disk, $"/b/t-0/{file.Name}", AtomicFile.Read(_node.Disk, $"/a/t-0/{file.Name}"));
+        _node.Disk.DeleteDirectory("/a/t-0");
+        Restart();
+
+        Verify();
+    }
+
+    [Fact]
     public void After_a_move_nobody_reads_the_disk_under_the_lock_to_find_the_timestamps_of_records_without_one()
     {
         Assert.Equal(4, _client.Produce(Topic, 0, Batches.Of(new RecordBatchSettings(), -1, new string('x', 900_000))).BaseOffset);
