@@ -7,12 +7,13 @@ using Sluice.Protocol.Wire;
 namespace Sluice.Floor;
 
 /// <summary>
-/// As much of Kafka's protocol as kcat needs to produce. Every topic exists. A Produce request has one batch, as librdkafka sends it, which
-/// is decompressed, but whose records are not looked at. An instance belongs to one thread.
+/// As much of Kafka's protocol as kcat and Java need to produce. Every topic exists. A Produce request has one batch, which is
+/// decompressed, but whose records are not looked at. An instance belongs to one thread.
 /// </summary>
 internal sealed class FloorKafka
 {
     private const short ProduceVersion = 7;
+    private const int ClientIdAt = 10;
     private const int CodecAt = 22;
     private const int CodecMask = 7;
     private const int SequenceAt = 53;
@@ -27,8 +28,10 @@ internal sealed class FloorKafka
 
     private readonly FloorCodecs _codecs = new();
 
-    /// <summary>Adds the response to those of the connection. The request is without its length. Returns true for Produce.</summary>
-    public bool Answer(ReadOnlySpan<byte> request, FloorConnection connection)
+    /// <summary>
+    /// Adds the response to those of the connection. The request is without its length. Returns the partition for Produce, or else null.
+    /// </summary>
+    public int? Answer(ReadOnlySpan<byte> request, FloorConnection connection)
     {
         WireWriter output = connection.KafkaResponses!;
         var key = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(request);
@@ -37,10 +40,11 @@ internal sealed class FloorKafka
         int start = output.Length;
         output.WriteInt32(BinaryPrimitives.ReadInt32BigEndian(request[4..]));
         ReadOnlySpan<byte> body = SkipString(request[8..]);
-        if (key == ApiKey.Produce) Produce(body, output);
+        int? partition = null;
+        if (key == ApiKey.Produce) partition = Produce(body, output, isKcat: request[ClientIdAt..].StartsWith("rdkafka"u8));
         else Introduce(key, version, body, (IPEndPoint)connection.Connection.Local).Write(output, version);
         output.PatchInt32(size, output.Length - start);
-        return key == ApiKey.Produce;
+        return partition;
     }
 
     private static IMessage Introduce(ApiKey key, short version, ReadOnlySpan<byte> body, IPEndPoint local) => key switch
@@ -76,17 +80,21 @@ internal sealed class FloorKafka
 
     // The request has a transactional id, acks 2, timeout 4, topics 4, a name, partitions 4, index 4, length 4 and the batch. The response
     // repeats it from the topics to the index. The sequence number of a partition's only producer serves as the offset.
-    private void Produce(ReadOnlySpan<byte> body, WireWriter output)
+    private int Produce(ReadOnlySpan<byte> body, WireWriter output, bool isKcat)
     {
         ReadOnlySpan<byte> topics = SkipString(body)[6..];
-        ReadOnlySpan<byte> records = SkipString(topics[4..])[8..];
+        ReadOnlySpan<byte> index = SkipString(topics[4..])[4..];
+        ReadOnlySpan<byte> records = index[4..];
         ReadOnlySpan<byte> batch = records[4..];
-        _codecs.Decompress(batch[CodecAt] & CodecMask, batch[RecordsAt..]);
+        int codec = batch[CodecAt] & CodecMask;
+        // librdkafka silently stops compressing if it misses a version, and that must fail the cell.
+        if (codec != 0 || isKcat) _codecs.Decompress(codec, batch[RecordsAt..]);
         output.WriteRaw(topics[..^records.Length]);
         output.WriteInt16(0);
         output.WriteInt64(BinaryPrimitives.ReadInt32BigEndian(batch[SequenceAt..]));
         output.WriteInt64(-1);
         output.WriteInt64(0);
         output.WriteInt32(0);
+        return BinaryPrimitives.ReadInt32BigEndian(index);
     }
 }

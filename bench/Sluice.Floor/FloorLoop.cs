@@ -16,6 +16,7 @@ internal sealed class FloorLoop(ITransport transport, FloorFiles files)
 {
     private const int ResponseBytes = 32;
     private const int MaxResponses = 512;
+    private const int LargeBytes = 512 << 10;
 
     private readonly IPoller _poller = transport.CreatePoller();
     private readonly ConcurrentQueue<FloorConnection> _adopted = new();
@@ -76,7 +77,7 @@ internal sealed class FloorLoop(ITransport transport, FloorFiles files)
         connection.MayHaveMore = false;
         if (connection.FetchLeft > 0) return;
         Compact(connection);
-        Span<byte> free = connection.Whole.Span[connection.Filled..];
+        Span<byte> free = connection.Whole.Span[connection.Filled..ReceiveEnd(connection)];
         if (free.IsEmpty) throw new InvalidDataException("a frame is larger than the floor's buffer");
         IoResult received = connection.Connection.Receive(free);
         if (received.Status == IoStatus.Closed)
@@ -88,6 +89,14 @@ internal sealed class FloorLoop(ITransport transport, FloorFiles files)
         connection.Filled += received.Bytes;
         connection.MayHaveMore = received.Status == IoStatus.Done;
         Parse(connection);
+    }
+
+    // Behind a large request, only the size of the next one is received. Anything more would have to be moved afterwards.
+    private static int ReceiveEnd(FloorConnection connection)
+    {
+        Span<byte> bytes = connection.Whole.Span;
+        int size = connection.Filled < sizeof(int) ? 0 : BinaryPrimitives.ReadInt32BigEndian(bytes);
+        return size < LargeBytes ? bytes.Length : Math.Min(bytes.Length, size + (2 * sizeof(int)));
     }
 
     // Requests were written from the buffer. Now the incomplete one behind them can be moved to its beginning.
@@ -109,7 +118,6 @@ internal sealed class FloorLoop(ITransport transport, FloorFiles files)
     private void Parse(FloorConnection connection)
     {
         int at = 0;
-        int file = connection.Number % files.Logs.Length;
         while (connection.Filled - at >= sizeof(int))
         {
             Span<byte> rest = connection.Whole.Span[at..connection.Filled];
@@ -124,7 +132,8 @@ internal sealed class FloorLoop(ITransport transport, FloorFiles files)
             if (FloorFrame.IsApiVersions(rest)) connection.KafkaResponses ??= new WireWriter();
             Span<byte> request = rest.Slice(sizeof(int), size);
             if (connection.KafkaResponses is null) connection.OpenResponses++;
-            if (connection.KafkaResponses is null || _kafka.Answer(request, connection))
+            int? partition = connection.KafkaResponses is null ? connection.Number % files.Logs.Length : _kafka.Answer(request, connection);
+            if (partition is { } file)
             {
                 _checksums ^= Crc32C.Compute(request);
                 _staged[file].Add(connection.Whole.Slice(at + sizeof(int), size));
