@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Sluice.Load.Cells;
+using Sluice.Load.Loops;
 using Sluice.Load.Measuring;
 using Sluice.Load.Reports;
 using Sluice.Load.Servers;
@@ -26,7 +27,8 @@ internal sealed class LoadRun(Options options) : IDisposable
         using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Abandon);
         using var tsv = new TsvFile(options.Tsv);
         var comparison = new Comparison(options, new Random(options.Seed), tsv, _abandoned.Token);
-        var place = new RunPlace(_directory, options.SettingsFor, options.Rate);
+        using var java = new JavaProducers();
+        var place = new RunPlace(_directory, options.SettingsFor, options.Rate) { Java = java };
         var table = new ResultTable(Console.Out, options.Servers[0].Name, options.Servers.Exists(s => s.Kind == ServerKind.Floor));
         WriteConditions();
         table.WriteHeader();

@@ -1,3 +1,4 @@
+using Sluice.Load.Loops;
 namespace Sluice.Load.Cells;
 
 /// <summary>What all cells need to know about the run.</summary>
@@ -7,6 +8,8 @@ namespace Sluice.Load.Cells;
 internal sealed record RunPlace(string Directory, Func<Servers.ServerSource, string[]> Settings, int Rate)
 {
     private int _topics;
+
+    public required JavaProducers Java { get; init; }
 
     /// <summary>Returns a new name. All names have the same length, so that all requests have the same size.</summary>
     public string NextTopic() => string.Create(

@@ -13,8 +13,9 @@ internal static class JavaCompilers
     private const double WarmShare = 0.1;
     private const int WarmRounds = 2;
 
-    public static double Seconds(IEnumerable<Node> nodes) =>
-        nodes.SelectMany(node => Directory.EnumerateDirectories($"/proc/{node.ProcessId}/task")).Sum(SecondsIfCompiler);
+    public static double Seconds(IEnumerable<Node> nodes) => nodes.Sum(node => Seconds(node.ProcessId));
+
+    public static double Seconds(int processId) => Directory.EnumerateDirectories($"/proc/{processId}/task").Sum(SecondsIfCompiler);
 
     /// <summary>Repeats work until Kafka has compiled little twice in a row, or the time is over. Others do nothing.</summary>
     public static void RepeatUntilWarm(Server server, double mostSeconds, Action work)
