@@ -17,7 +17,7 @@ namespace Sluice.Storage.Damage;
 /// segment | base offset | end offset | bytes | CRC-32C of the transaction index
 /// offsets | base offset | bytes | the sum of the last offsets of its batches, behind the line of a segment of a compacted log
 /// closed  | as a segment, for the active segment at the last clean stop | CRC-32C of the leader epochs
-/// epoch   | a leader epoch with flushed records | its first offset | the epoch before it, or itself
+/// epoch   | a leader epoch with records | its first offset | the epoch before it, or itself
 /// swap    | first offset | end offset of the segments that are being replaced
 /// damage  | first offset | end offset | 1 if it is certain, or 0
 /// replay  | the offset from which producers and transactions must be computed again

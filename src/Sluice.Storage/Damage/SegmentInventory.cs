@@ -21,15 +21,20 @@ internal sealed class SegmentInventory(LogState state)
     private string? _swapLine;
     private long _startOffset; // the segments below it were deleted, or are being deleted
     private long _epochsEnd; // the epochs that begin below it are listed
-    private bool _mustRewrite; // because the file lacks lines, ends within one, or counts only in part
+    private bool _mustRewrite; // because the file lacks lines, has a wrong one, ends within one, or counts only in part
 
     /// <summary>Under the lock: true if <see cref="List"/> has something to do.</summary>
     public bool IsBehind => IsKept && (HasUnlistedEpoch || (LastFlushed is >= 0 and int last && IsUnlisted(state.Segments[last])));
 
     private bool IsKept => state.Damage.IsTracked && state.Directory.InventoryId is not null && !state.Directory.IsOffline;
 
-    private bool HasUnlistedEpoch =>
-        state.Epochs.EpochAt(state.RecoveryPoint - 1) > state.Epochs.EpochAt(_epochsEnd - 1);
+    private bool HasUnlistedEpoch => state.Epochs.EpochAt(DueEpochsEnd - 1) > state.Epochs.EpochAt(_epochsEnd - 1);
+
+    /// <summary>
+    /// The epochs that begin below it belong into the file. Where two meet, a batch with its neighbour's epoch looks right to a recovery,
+    /// so they are listed before a flush. That stays true for all records that a power cut leaves.
+    /// </summary>
+    private long DueEpochsEnd => state.Epochs.Entries.Length > 1 || _epochsEnd > 0 ? state.LogEndOffset : state.RecoveryPoint;
 
     private int LastFlushed => state.Segments.FloorIndex(Math.Min(state.RecoveryPoint, state.IndexedEnd)) - 1;
 
@@ -43,8 +48,9 @@ internal sealed class SegmentInventory(LogState state)
         (_closed, _savedDamage) = (fits ? file.Closed : null, (file.Ranges, file.ReplayFrom));
         _startOffset = Math.Min(file.StartOffset, state.Segments[0].BaseOffset);
         (_scope, _mustRewrite) = (file.Scope, file.Scope != InventoryScope.Whole);
-        bool hasAllEpochs = file.Epochs.Entries is [var first, ..] && file.Epochs.EndOffset <= state.RecoveryPoint
-            && state.Epochs.EpochAt(first.StartOffset - 1) < 0;
+        bool hasAllEpochs = file.Epochs.Entries is [var first, ..] && file.Epochs.EndOffset <= state.LogEndOffset
+            && state.Epochs.EpochAt(first.StartOffset - 1) < 0
+            && state.Epochs.EpochAt(file.Epochs.EndOffset - 1) is var last && (last < 0 || last == file.Epochs.Entries[^1].Epoch);
         _epochsEnd = hasAllEpochs ? file.Epochs.EndOffset : 0;
         bool isUnfit = file.IsTorn || file.IsSwapping || (file.HasLostLines && file.HasIntactLines);
         if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || isUnfit || file.NeedlessLines > MaxNeedlessLines)
@@ -76,11 +82,14 @@ internal sealed class SegmentInventory(LogState state)
         if (IsKept && ListFlushed().Length > 0) TryWrite();
     }
 
-    /// <summary>Adds only the leader epochs, for which no other file is read.</summary>
+    /// <summary>Adds only the leader epochs, for which no other file is read, and nothing is flushed.</summary>
     public void ListEpochs()
     {
-        if (IsKept) Append(ListFlushed(withSegments: false));
+        if (IsKept && !_mustRewrite) Append(ListFlushed(withSegments: false));
     }
+
+    /// <summary>A listed epoch has turned out to be wrong. The next change replaces the file.</summary>
+    public void OnEpochWrong() => _mustRewrite = true;
 
     /// <summary>Returns true if the file says that the log was closed with this end.</summary>
     public bool IsClosedAt(long endOffset) => _closed?.Active.EndOffset == endOffset && !_mustRewrite;
@@ -209,7 +218,7 @@ internal sealed class SegmentInventory(LogState state)
         using (state.Lock.EnterScope())
         {
             last = withSegments ? LastFlushed : -1;
-            if (HasUnlistedEpoch) AddEpochs(lines, _epochsEnd, state.RecoveryPoint);
+            if (HasUnlistedEpoch) AddEpochs(lines, _epochsEnd, DueEpochsEnd);
         }
 
         for (int i = 0; i <= last; i++)

@@ -57,9 +57,14 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     /// <summary>Before the recovery: corrects the leader epochs. Returns the offset below which they are certain.</summary>
     public long CorrectEpochs(bool areGuessed)
     {
-        _file.Epochs.Correct(state.Epochs, state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0, areGuessed,
+        long localStart = state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0;
+        _file.Epochs.Correct(state.Epochs, localStart, areGuessed,
             offset => state.Segments.FloorIndex(offset) is >= 0 and int index && state.Segments[index].MustReachEnd);
-        return _file.Epochs.EndOffset > 0 ? Math.Min(_file.Scope.EndOffset, Math.Max(RecoveryPoint, _file.Epochs.EndOffset)) : 0;
+        if (_file.Epochs.Entries is not [var first, ..]) return 0;
+
+        // A power cut may have taken an earlier line, of an epoch that the checkpoint doesn't have either.
+        bool mayLackOne = first.StartOffset > Math.Max(RecoveryPoint, Math.Max(localStart, opening.LogStartOffset));
+        return Math.Min(_file.Scope.EndOffset, Math.Max(RecoveryPoint, mayLackOne ? 0 : _file.Epochs.EndOffset));
     }
 
     /// <summary>Before the recovery: brings back what is missing, and marks what differs.</summary>

@@ -55,6 +55,7 @@ internal static class EpochReplay
         if (!state.Damage.IsTracked || start >= state.LogEndOffset || state.Epochs.EpochAt(start - 1) > epoch) return;
         state.Epochs.TruncateFromEnd(start);
         state.Epochs.Assign(epoch, start);
+        state.Inventory.OnEpochWrong();
         state.Damage.Suspect(state.Segments[Math.Max(0, state.Segments.FloorIndex(start))]);
     }
 

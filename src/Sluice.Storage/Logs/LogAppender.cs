@@ -20,6 +20,7 @@ internal sealed class LogAppender(LogState state)
     private NativeSlice[] _slices = [];
     private int _sliceCount;
     private long _groupBytes;
+    private long _epochsVersion;
     private long _nextOffset;
     private long _firstPendingTimestampMs;
     private AppendOrigin _origin;
@@ -180,6 +181,21 @@ internal sealed class LogAppender(LogState state)
         state.Directory.Space.OnWritten(_groupBytes);
         Publish(segment, group, nowMs);
         if (segment.Aborted.Entries is { Count: > 0, IsSaved: false }) segment.Aborted.Entries.Save();
+        if (_epochsVersion != state.Epochs.Version) ListEpochs();
+    }
+
+    /// <summary>Writes one line for each new leader. The batches are in the log by now, so a failure doesn't refuse them.</summary>
+    private void ListEpochs()
+    {
+        _epochsVersion = state.Epochs.Version;
+        try
+        {
+            state.Inventory.ListEpochs();
+        }
+        catch (DiskException e)
+        {
+            state.OnFileFailed(e);
+        }
     }
 
     /// <summary>From now on readers see the batches.</summary>

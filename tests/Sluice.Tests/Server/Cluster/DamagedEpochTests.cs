@@ -339,6 +339,26 @@ public sealed class DamagedEpochTests
         Assert.Equal((lastEpoch, 6), (epochs.EpochAt(15), epochs.EpochAt(16)));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_recovery_does_not_move_a_border_of_two_epochs_that_was_never_flushed(int offset)
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(2);
+        cluster.Restart(cluster.Leader(), static () => { });
+        cluster.WaitUntilSound();
+        cluster.Write(3);
+        SteppedMember harmed = cluster.Replicas[2];
+        harmed.Kill();
+        Flip(harmed, offset, position: 15);
+
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
     [Fact]
     public void A_truncation_leaves_the_epochs_before_it_in_the_inventory()
     {
