@@ -95,7 +95,7 @@ internal sealed class ReplicaLoader(
         try
         {
             new BootFile(directory.Disk, directory.Path).Write();
-            InventoryId.MarkComplete(directory);
+            InventoryId.MarkComplete(directory, _logs.Values);
         }
         catch (DiskException failure)
         {

@@ -28,6 +28,7 @@ internal sealed class InventoryFile
     public const string Name = "segment-inventory";
 
     private (long First, long End) _swapped;
+    private long? _start;
 
     public InventoryScope Scope { get; private init; } = InventoryScope.Whole;
 
@@ -36,7 +37,10 @@ internal sealed class InventoryFile
     public (ListedSegment Active, uint EpochSum)? Closed { get; private set; }
 
     /// <summary>No segment below this offset is missed.</summary>
-    public long StartOffset { get => Math.Max(field, Scope.FirstOffset); private set; }
+    public long StartOffset => Math.Max(_start ?? 0, Scope.FirstOffset);
+
+    /// <summary>True if it is from a release that doesn't note the start.</summary>
+    public bool LacksStart => _start is null && !HasLostLines && (Epochs.EndOffset > 0 || FlushedEnd > 0);
 
     public ListedEpochs Epochs { get; } = new();
 
@@ -123,7 +127,7 @@ internal sealed class InventoryFile
     public static string LineOf(LogState state, EpochEntry entry, int epochBefore) =>
         Line(state.Directory, "epoch", entry.Epoch, entry.StartOffset, epochBefore);
 
-    public static string StartLine(LogState state, long offset) => offset > 0 ? Line(state.Directory, "start", offset) : "";
+    public static string StartLine(LogState state, long offset) => Line(state.Directory, "start", Math.Max(0, offset));
 
     public static string SwapLine(LogState state, long first, long end) => Line(state.Directory, "swap", first, end);
 
@@ -172,7 +176,7 @@ internal sealed class InventoryFile
                 Ranges = Ranges.With(new DamagedRange(first, end, isCertain == 1));
                 return true;
             case ("start", [var offset]):
-                StartOffset = offset;
+                _start = offset;
                 return true;
             case ("swap", [var first, var end]):
                 _swapped = (first, end);

@@ -40,14 +40,15 @@ public static class InventoryId
     }
 
     /// <summary>
-    /// Call it when all logs of the directory are open. The file is not flushed, so that the system writes the new inventories first.
-    /// Throws <see cref="DiskException"/>.
+    /// Call it when all logs of the directory are open. The new inventories must reach the disk before this file. Where they can't be
+    /// flushed at once, the system writes them first because they are older. Throws <see cref="DiskException"/>.
     /// </summary>
-    public static void MarkComplete(LogDirectory directory)
+    public static void MarkComplete(LogDirectory directory, IEnumerable<PartitionLog> logs)
     {
         if (directory.ExpectsInventories || directory.Space.IsShort) return;
         try
         {
+            if (logs.Any(log => log.Directory == directory && log.SegmentCount > 1)) directory.TryFlushAll(folders: int.MaxValue);
             string path = $"{directory.Path}/{CompleteName}";
             directory.Disk.DeleteFile(path);
             using IDiskFile file = directory.Disk.Open(path, DiskOpenMode.CreateNew);

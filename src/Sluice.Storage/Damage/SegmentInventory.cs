@@ -46,7 +46,7 @@ internal sealed class SegmentInventory(LogState state)
     public void Continue(InventoryFile file, bool fits)
     {
         (_closed, _savedDamage) = (fits ? file.Closed : null, (file.Ranges, file.ReplayFrom));
-        _startOffset = Math.Min(file.StartOffset, state.Segments[0].BaseOffset);
+        _startOffset = file.LacksStart ? -1 : Math.Min(file.StartOffset, state.Segments[0].BaseOffset);
         (_scope, _mustRewrite) = (file.Scope, file.Scope != InventoryScope.Whole);
         bool hasAllEpochs = file.Epochs.Entries is [var first, ..] && file.Epochs.EndOffset <= state.LogEndOffset
             && state.Epochs.EpochAt(first.StartOffset - 1) < 0

@@ -107,7 +107,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
         if (!state.Damage.IsTracked || opening.IsOnlyReplica || state.Segments.Count == 0) return;
 
         // After a crash, the leader epochs may not know of the last retention. Only the inventory does.
-        bool isLoss = IsExpected && RecoveryPoint >= state.Segments[0].BaseOffset;
+        bool isLoss = IsExpected && !_file.LacksStart && RecoveryPoint >= state.Segments[0].BaseOffset;
         if (!(isLoss || (opening.CleanShutdown && Closed is null)) || state.Epochs.Entries is not [var first, ..]) return;
         long deletedTo = Math.Max(opening.LogStartOffset, _file.StartOffset);
         long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : first.StartOffset, deletedTo);
@@ -201,7 +201,9 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     private void DoubtEnd(LogSegment segment, long endOffset)
     {
         bool mayHaveGaps = state.Settings.IsCompact || state.CleanerOffset > 0;
-        bool isGapLoss = IsExpected && opening.HasOtherReplicas && endOffset <= RecoveryPoint && !_file.WasReleased(segment.BaseOffset)
+        bool wasMoved = opening is { IsAssignedElsewhere: true, CleanShutdown: false } && _file.Segments.Count == 0;
+        bool isExcused = _file.WasReleased(segment.BaseOffset) || wasMoved;
+        bool isGapLoss = IsExpected && opening.HasOtherReplicas && endOffset <= RecoveryPoint && !isExcused
             && endOffset - segment.BaseOffset <= int.MaxValue && (segment.SizeBytes > 0 || !IsDoubted(segment));
         if (opening.IsOnlyReplica || (mayHaveGaps && !isGapLoss) || state.Directory.InventoryId is null) return;
         if (endOffset <= state.LogStartOffset) return;

@@ -20,7 +20,7 @@ internal sealed class LogAppender(LogState state)
     private NativeSlice[] _slices = [];
     private int _sliceCount;
     private long _groupBytes;
-    private long _epochsVersion;
+    private (int Epoch, long Version) _listed;
     private long _nextOffset;
     private long _firstPendingTimestampMs;
     private AppendOrigin _origin;
@@ -181,13 +181,13 @@ internal sealed class LogAppender(LogState state)
         state.Directory.Space.OnWritten(_groupBytes);
         Publish(segment, group, nowMs);
         if (segment.Aborted.Entries is { Count: > 0, IsSaved: false }) segment.Aborted.Entries.Save();
-        if (_epochsVersion != state.Epochs.Version) ListEpochs();
+        if (_listed != (state.Epochs.LatestEpoch, state.Version)) ListEpochs();
     }
 
     /// <summary>Writes one line for each new leader. The batches are in the log by now, so a failure doesn't refuse them.</summary>
     private void ListEpochs()
     {
-        _epochsVersion = state.Epochs.Version;
+        _listed = (state.Epochs.LatestEpoch, state.Version);
         try
         {
             state.Inventory.ListEpochs();
@@ -210,6 +210,7 @@ internal sealed class LogAppender(LogState state)
             // The leader may have compacted the first records of the epoch away. A replica that was away may have others in their place,
             // and removes them only if the epoch begins before them.
             int epoch = EpochOf(in batch);
+            if (epoch < state.Epochs.LatestEpoch && epoch >= 0) state.Epochs.TruncateFromEnd(end); // that one may have no records
             if (epoch < state.Epochs.LatestEpoch && epoch >= 0) EpochReplay.TakeBackLatest(state, epoch);
             state.Epochs.Assign(epoch, end);
             end = batch.LastOffset + 1;

@@ -276,6 +276,14 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
 
         // The epochs of damaged batches that are passed over are known. Other replicas' batches must fit to those.
         long start = _isBehindDamage ? batch.BaseOffset : NextOffset;
+        if (batch.LeaderEpoch >= 0 && batch.LeaderEpoch < before && previousStart < EpochsEnd && !_isBehindDamage)
+        {
+            // The batch before has begun a listed epoch. Only two batches show that it was copied with a damaged one.
+            state.Damage.Suspect(segment);
+            if (next != batch.LeaderEpoch) return;
+            start = previousStart;
+        }
+
         if (batch.LeaderEpoch >= 0) state.Epochs.TruncateFromEnd(start); // an epoch that goes on keeps its start
         state.Epochs.Assign(batch.LeaderEpoch, start);
     }

@@ -342,13 +342,14 @@ public sealed class DamagedEpochTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [InlineData(3)]
     public void A_recovery_does_not_move_a_border_of_two_epochs_that_was_never_flushed(int offset)
     {
         var cluster = new DamagedCluster();
         cluster.Write(2);
         cluster.Restart(cluster.Leader(), static () => { });
         cluster.WaitUntilSound();
-        cluster.Write(3);
+        cluster.Write(2);
         SteppedMember harmed = cluster.Replicas[2];
         harmed.Kill();
         Flip(harmed, offset, position: 15);

@@ -1,3 +1,4 @@
+using System.Text;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
@@ -76,8 +77,10 @@ public sealed class LostInventoryTests
         cluster.AssertServesAll(harmed);
     }
 
-    [Fact]
-    public void Segments_that_retention_has_deleted_just_before_a_crash_are_not_missed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Segments_that_retention_has_deleted_just_before_a_crash_are_not_missed(bool isOlderRelease)
     {
         var cluster = new DamagedCluster();
         cluster.Write(8);
@@ -89,6 +92,8 @@ public sealed class LostInventoryTests
         Assert.Equal(1, log.DeleteOldSegments(cluster.Nodes.NowMs).Total);
 
         member.Kill();
+        string start = Encoding.ASCII.GetString(AtomicFile.Read(member.Disk, Inventory)!).Split('\n')[1];
+        if (isOlderRelease) DamageScenes.Replace(member, Inventory, $"{start}\n", "");
         cluster.Start(member);
 
         cluster.WaitUntilSound();
