@@ -170,7 +170,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             IsOnlyReplica = isOnly,
             HasOtherReplicas = !isOnly,
             IsRestored = isRestored,
-            IsAssignedElsewhere = OtherDirectoryOf(partition) is not null,
+            IsAssignedElsewhere = OtherDirectoryOf(partition) is { } other && other != ReplicaDirectories.Damaged,
             IsSameBoot = _isSameBoot,
             DistrustsGaps = !isOnly && _checkpoints.HasRecoveryPoints,
         };

@@ -127,7 +127,7 @@ internal sealed class InventoryFile
     public static string LineOf(LogState state, EpochEntry entry, int epochBefore) =>
         Line(state.Directory, "epoch", entry.Epoch, entry.StartOffset, epochBefore);
 
-    public static string StartLine(LogState state, long offset) => Line(state.Directory, "start", Math.Max(0, offset));
+    public static string StartLine(LogState state, long offset) => Line(state.Directory, "start", offset);
 
     public static string SwapLine(LogState state, long first, long end) => Line(state.Directory, "swap", first, end);
 

@@ -24,14 +24,13 @@ public static class InventoryId
     /// <summary>Reads the id or makes a new one, before any log of the directory is opened. Throws <see cref="DiskException"/>.</summary>
     public static void Establish(LogDirectory directory)
     {
-        string path = $"{directory.Path}/{FileName}";
         string? known = Read(directory.Disk, directory.Path);
         directory.HadInventories = known is not null;
         directory.InventoryId = known ?? LogDirectoryIdentity.NewDirectoryId(directory.Random).ToString();
         directory.ExpectsInventories = known is not null && known == ReadId(directory.Disk, $"{directory.Path}/{CompleteName}");
         try
         {
-            if (known is null) AtomicFile.Write(directory.Disk, path, Encoding.ASCII.GetBytes($"{Title}{directory.InventoryId}\n"));
+            if (known is null) Write(directory, FileName);
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {
@@ -39,20 +38,16 @@ public static class InventoryId
         }
     }
 
-    /// <summary>
-    /// Call it when all logs of the directory are open. The new inventories must reach the disk before this file. Where they can't be
-    /// flushed at once, the system writes them first because they are older. Throws <see cref="DiskException"/>.
-    /// </summary>
+    /// <summary>Call it when all logs are open, and before anybody else uses them. Throws <see cref="DiskException"/>.</summary>
     public static void MarkComplete(LogDirectory directory, IEnumerable<PartitionLog> logs)
     {
         if (directory.ExpectsInventories || directory.Space.IsShort) return;
         try
         {
-            if (logs.Any(log => log.Directory == directory && log.SegmentCount > 1)) directory.TryFlushAll(folders: int.MaxValue);
-            string path = $"{directory.Path}/{CompleteName}";
-            directory.Disk.DeleteFile(path);
-            using IDiskFile file = directory.Disk.Open(path, DiskOpenMode.CreateNew);
-            file.WriteAt(0, Encoding.ASCII.GetBytes($"{Title}{directory.InventoryId}\n"));
+            // The new inventories must reach the disk first, or a power cut would turn Apache Kafka's gaps into damage.
+            PartitionLog[] listed = [.. logs.Where(log => log.Directory == directory && log.SegmentCount > 1)];
+            if (listed.Length > 0 && !directory.TryFlushAll(listed.Length)) Array.ForEach(listed, static log => log.FlushInventory());
+            Write(directory, CompleteName);
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {
@@ -62,6 +57,9 @@ public static class InventoryId
 
     /// <summary>Returns null if the log directory has none.</summary>
     internal static string? Read(IDisk disk, string directory) => ReadId(disk, $"{directory}/{FileName}");
+
+    private static void Write(LogDirectory directory, string name) =>
+        AtomicFile.Write(directory.Disk, $"{directory.Path}/{name}", Encoding.ASCII.GetBytes($"{Title}{directory.InventoryId}\n"));
 
     private static string? ReadId(IDisk disk, string path)
     {

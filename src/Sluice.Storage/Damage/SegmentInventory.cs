@@ -19,7 +19,7 @@ internal sealed class SegmentInventory(LogState state)
     private (DamagedRange[] Ranges, long? ReplayFrom) _savedDamage = ([], null);
     private InventoryScope _scope = InventoryScope.Whole;
     private string? _swapLine;
-    private long _startOffset; // the segments below it were deleted, or are being deleted
+    private long _startOffset; // the segments below it were deleted, or are being deleted; −1 if the file lacks that line
     private long _epochsEnd; // the epochs that begin below it are listed
     private bool _mustRewrite; // because the file lacks lines, has a wrong one, ends within one, or counts only in part
 
@@ -38,7 +38,8 @@ internal sealed class SegmentInventory(LogState state)
 
     private int LastFlushed => state.Segments.FloorIndex(Math.Min(state.RecoveryPoint, state.IndexedEnd)) - 1;
 
-    private string FirstLines => InventoryFile.TopicLine(state.Directory, state.TopicId) + InventoryFile.StartLine(state, _startOffset);
+    private string FirstLines => InventoryFile.TopicLine(state.Directory, state.TopicId)
+        + InventoryFile.StartLine(state, _startOffset < 0 ? state.Segments[0].BaseOffset : _startOffset);
 
     private string Path => $"{state.Path}/{_scope.FileName}";
 

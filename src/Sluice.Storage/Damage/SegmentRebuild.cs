@@ -219,6 +219,7 @@ public sealed class SegmentRebuild : IDisposable
         if (!Array.Exists(_faults, fault => fault.IsCertain && fault.FirstOffset < state.LogStartOffset)) return;
         foreach (long offset in ProducerSnapshots.List(state).Where(offset => offset < state.LogStartOffset))
             ProducerSnapshots.Delete(state, offset);
+        LogClose.FlushFile(state, SegmentFiles.Path(state.Path, _doneTo, SegmentFiles.ProducerSnapshot));
         if (ProducerSnapshots.IsValid(state, _doneTo)) return;
         using (state.Lock.EnterScope()) state.Damage.DoubtProducers(_old.BaseOffset);
         state.Inventory.SaveDamage();

@@ -1,3 +1,4 @@
+using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
@@ -120,6 +121,13 @@ internal static class LogRetention
             summaries[i] = new SegmentSummary(
                 segment.BaseOffset, state.Segments.EndOffset(i, state.LogEndOffset), segment.SizeBytes,
                 SegmentAge.LargestTimestampMs(state, segment, nowMs, limitMs));
+        }
+
+        // Another replica may have the records for which a filler stands. So it goes only with the next segment.
+        for (int i = summaries.Length - 2; i >= 0; i--)
+        {
+            if (summaries[i] is { SizeBytes: RecordBatchHeader.Size, LargestTimestampMs: 0 })
+                summaries[i] = summaries[i] with { LargestTimestampMs = summaries[i + 1].LargestTimestampMs };
         }
 
         return summaries;

@@ -47,6 +47,13 @@ public sealed partial class PartitionLog
         return true;
     });
 
+    /// <summary>Writer: makes the lines durable that were only appended. Throws <see cref="DiskException"/>.</summary>
+    internal void FlushInventory()
+    {
+        LogClose.FlushFile(_state, $"{Path}/{InventoryFile.Name}");
+        Directory.Disk.SyncDirectory(Path);
+    }
+
     /// <summary>
     /// Writer: lets readers check all batches again, except those written since the last call. A process may run for months, and its bytes
     /// lie on the disk meanwhile.

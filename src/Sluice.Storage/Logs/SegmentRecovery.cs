@@ -1,4 +1,5 @@
 using Sluice.Protocol.Records;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Indexes;
@@ -58,6 +59,9 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     /// <summary>True if offsets are missing between batches, as in a log that was compacted.</summary>
     public bool HasGaps { get; private set; }
 
+    /// <summary>True if a repair has left out batches, perhaps markers, of which only the next snapshot knows.</summary>
+    public bool HasFiller { get; private set; }
+
     /// <summary>
     /// The first batch whose offset is too far from the segment's base for its indexes. <see cref="SegmentSplit"/> moves it and all behind
     /// it into another segment.
@@ -102,6 +106,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
 
             if (batch.LastOffset >= OffsetLimit || (HasOtherReplicas && NextOffset >= FlushedEnd && HasLostEpoch(batch, batches))) return;
             HasGaps |= batch.BaseOffset > NextOffset && batch.LeaderEpoch >= 0 && !_isBehindDamage;
+            HasFiller |= RebuiltSegment.IsFiller(batch);
             ProducerReplay.Apply(batches.Beginning, producers, new TransactionIndexTarget(segment.Aborted));
             RecoverEpoch(batch, batches);
             _isBehindDamage = false;

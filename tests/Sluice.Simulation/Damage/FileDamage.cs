@@ -106,7 +106,8 @@ internal sealed class FileDamage(ClusterWorld world, Prng random, LossGuard guar
         (SteppedMember broker, string inventory) = (files.Broker, $"{files.Folder}/{InventoryFile.Name}");
         string? name = AnyFile(broker, files.Folder, static file => KindOf(file.Name) is SegmentFiles.Log or SegmentFiles.TransactionIndex);
         if (name is null || !SegmentFiles.TryParseOffset(name, out long baseOffset) || !broker.Disk.FileExists(inventory)) return;
-        if (files.FindCheckpointed(baseOffset) is not { } range || !Ledger.HaveCopies(range, others) || !Ledger.TryForget(broker.Id)) return;
+        if (files.FindCheckpointed(baseOffset) is not { } range || !Ledger.HaveCopies(range, others)) return;
+        if (!Ledger.TryForget(broker.Id)) return;
         Ledger.Add(range);
         ApplyAnywhere(broker, inventory, harm);
         RequireRestart(broker);

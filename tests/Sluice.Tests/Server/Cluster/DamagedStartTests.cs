@@ -107,6 +107,22 @@ public sealed class DamagedStartTests
     }
 
     [Fact]
+    public void A_first_segment_that_was_given_up_expires_only_with_the_next_one()
+    {
+        var cluster = new DamagedCluster(replicas: 1);
+        cluster.Write(8);
+        SteppedMember only = cluster.Replicas[0];
+        cluster.Restart(only, () => DeleteSegment(only, 0));
+        cluster.WaitFor(() => Replica(only).IsBeyondRepair);
+        only.Broker!.Repairs.AcceptLoss(Replica(only));
+        cluster.WaitUntilSound();
+
+        Replica(only).Log!.DeleteOldSegments(cluster.Nodes.NowMs);
+
+        Assert.Equal(0, Replica(only).Log!.LogStartOffset);
+    }
+
+    [Fact]
     public void A_first_segment_comes_back_although_the_inventory_and_the_epochs_are_lost_with_it()
     {
         _cluster.Write(18);

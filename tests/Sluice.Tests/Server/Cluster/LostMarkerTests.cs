@@ -39,6 +39,24 @@ public sealed class LostMarkerTests
     }
 
     [Fact]
+    public void A_deleted_transaction_stays_closed_after_a_kill_that_follows_its_repair()
+    {
+        End(Begin("p", "committed"), isCommit: true);
+        Assert.Equal(0, _cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
+        Assert.Equal(0, _cluster.Leader().Connect().DeleteRecords(Topic, 0, 2).ErrorCode);
+        SteppedMember harmed = _cluster.Replicas[1];
+        Flip(harmed, 1);
+        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(2)!) check.Step(int.MaxValue);
+        _cluster.WaitFor(() => !Replica(harmed).Log!.NeedsRepair);
+
+        harmed.Kill();
+        _cluster.Start(harmed);
+
+        _cluster.WaitUntilSound();
+        Assert.Equal(3, Replica(harmed).Log!.LastStableOffset);
+    }
+
+    [Fact]
     public void A_transaction_index_that_is_lost_while_its_segment_is_active_is_written_again_at_the_roll()
     {
         End(Begin("p", "aborted"), isCommit: false);

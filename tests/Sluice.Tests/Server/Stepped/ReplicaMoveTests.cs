@@ -68,7 +68,8 @@ public sealed class ReplicaMoveTests : IDiskFaults
     {
         _node.RunUntil(() => _node.Node!.View.Image.Topics.Partition(Topic, 0)!.DirectoryOf(1) == Replica.Directory!.Id);
         _node.Stop();
-        new OffsetCheckpointFile(_node.Disk, $"/b/{OffsetCheckpointFile.LogStartName}").Write([new(new(Topic, 0), 3)]);
+        _node.Disk.DeleteFile("/b/log-start-offset-checkpoint.crc");
+        AtomicFile.Write(_node.Disk, "/b/log-start-offset-checkpoint", "0\n1\nt 0 3\n"u8);
 
         _node.Disk.CreateDirectory("/b/t-0");
         foreach (DiskEntry file in _node.Disk.List("/a/t-0"))
