@@ -45,7 +45,7 @@ public static class InventoryId
         try
         {
             // The new inventories must reach the disk first, or a power cut would turn Apache Kafka's gaps into damage.
-            PartitionLog[] listed = [.. logs.Where(log => log.Directory == directory && log.SegmentCount > 1)];
+            PartitionLog[] listed = [.. logs.Where(log => log.Directory == directory && (log.SegmentCount > 1 || log.LogStartOffset > 0))];
             if (listed.Length > 0 && !directory.TryFlushAll(listed.Length)) Array.ForEach(listed, static log => log.FlushInventory());
             Write(directory, CompleteName);
         }

@@ -108,9 +108,9 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
 
         // After a crash, the leader epochs may not know of the last retention. Only the inventory does.
         bool isLoss = IsExpected && !_file.LacksStart && RecoveryPoint >= state.Segments[0].BaseOffset;
-        if (!(isLoss || (opening.CleanShutdown && Closed is null)) || state.Epochs.Entries is not [var first, ..]) return;
+        if (!isLoss && !(opening.CleanShutdown && Closed is null && state.Epochs.LatestEpoch >= 0)) return;
         long deletedTo = Math.Max(opening.LogStartOffset, _file.StartOffset);
-        long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : first.StartOffset, deletedTo);
+        long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : state.Epochs.Entries[0].StartOffset, deletedTo);
         if (start >= state.Segments[0].BaseOffset || state.Segments[0].BaseOffset - start > int.MaxValue) return;
         LogSegment lost = AddEmpty(start, orphans: null);
         lost.MustReachEnd = isLoss;

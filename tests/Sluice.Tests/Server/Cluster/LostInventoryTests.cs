@@ -143,6 +143,23 @@ public sealed class LostInventoryTests
     }
 
     [Fact]
+    public void The_only_records_are_missed_although_no_leader_epoch_is_left_either()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(3);
+        cluster.Roll();
+        SteppedMember harmed = End(cluster, isKilled: true);
+
+        DeleteSegment(harmed, 0);
+        harmed.Disk.DeleteFile(Inventory);
+        harmed.Disk.DeleteFile(DamageScenes.Epochs);
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        DamageScenes.AssertEqual(cluster);
+    }
+
+    [Fact]
     public void A_first_segment_is_missed_although_a_stop_has_begun_a_new_inventory()
     {
         DamagedCluster cluster = DamageScenes.WriteKeys();
