@@ -283,12 +283,23 @@ internal sealed class MetadataLog : IDisposable
         for (long next = from; RecordBatchView.TryRead(bytes[sound..], out RecordBatchView batch); next = batch.Header.NextOffset)
         {
             RecordBatchHeader header = batch.Header;
-            bool isInPlace = sound == 0 ? header.BaseOffset <= from && from < header.NextOffset : header.BaseOffset == next;
+            bool isInPlace = header.BaseOffset == next
+                || (sound == 0 && header.BaseOffset < from && from < header.NextOffset && HasItsBaseOffset(bytes));
             bool hasOtherEpoch = checksEpochs && header.PartitionLeaderEpoch != _log.EpochAt(next);
             if (!isInPlace || hasOtherEpoch || !batch.ChecksumIsValid) break;
             sound += header.TotalSize;
         }
         return sound;
+    }
+
+    /// <summary>Returns false if an earlier batch has the offset with which one claims to begin, so that damage has lowered it.</summary>
+    private bool HasItsBaseOffset(ReadOnlySpan<byte> batch)
+    {
+        long baseOffset = BinaryPrimitives.ReadInt64BigEndian(batch);
+        if (_log.Read(baseOffset, maxBytes: 1, wholeFirstBatch: true, EndOffset).Region is not { } region) return false;
+        using IFileLease file = region.File;
+        Span<byte> header = stackalloc byte[RecordBatchHeader.Size];
+        return file.ReadAt(region.Position, header) == header.Length && batch.StartsWith(header);
     }
 
     private static LogSettings LogSettingsOf(QuorumSettings settings) => LogSettings.Default with

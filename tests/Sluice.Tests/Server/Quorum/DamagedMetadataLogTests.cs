@@ -161,6 +161,20 @@ public sealed class DamagedMetadataLogTests
     }
 
     [Fact]
+    public void A_batch_whose_offset_has_fallen_is_not_served_although_it_still_covers_the_wanted_one()
+    {
+        (MemoryDisk disk, List<(long Position, long Offset)> batches) = Make(isClean: false);
+        using var node = new MetadataFixture(disk, dynamicQuorum: false);
+        using MetadataLog log = node.OpenLog();
+        (long position, long offset) = batches.Zip(batches.Skip(1)).Last(static two => two.Second.Offset > two.First.Offset + 1).First;
+        Assert.NotEmpty(log.ReadBatches(offset + 1, log.EndOffset, 1000));
+
+        using (IDiskFile file = disk.Open(Log, DiskOpenMode.ReadWrite)) file.WriteAt(position + 7, [(byte)(offset - 1)]);
+
+        Assert.Empty(log.ReadBatches(offset, log.EndOffset, 1000));
+    }
+
+    [Fact]
     public void A_start_finishes_to_replace_the_log_by_a_snapshot_of_the_leader()
     {
         MetadataFixture node = new MetadataFixture().RunWithBroker();

@@ -28,6 +28,7 @@ internal sealed class MetadataFixture : IMetadataPublisher, IDisposable
 
     private readonly string[] _more;
     private LogDirectory? _directory;
+    private BrokerSettings? _settings;
     private int _opened;
 
     public MetadataFixture(bool dynamicQuorum = false, params string[] more)
@@ -165,6 +166,9 @@ internal sealed class MetadataFixture : IMetadataPublisher, IDisposable
         return this;
     }
 
+    /// <summary>Opens the log a second time, for a test that reads it while the node does nothing.</summary>
+    public MetadataLog OpenLog() => MetadataLog.Open(_directory!, _settings!.Quorum, new BufferPool(), evidence: default, nowMs: 0);
+
     public void Dispose() => Close();
 
     private static string QuorumOf(bool isDynamic) =>
@@ -186,7 +190,7 @@ internal sealed class MetadataFixture : IMetadataPublisher, IDisposable
             new MetadataServices
             {
                 Scheduler = Scheduler,
-                Settings = BrokerSettings.Read(properties, "here"),
+                Settings = _settings = BrokerSettings.Read(properties, "here"),
                 Directory = _directory,
                 ClusterId = "cluster",
                 MaxRecordBytes = 1 << 28,
