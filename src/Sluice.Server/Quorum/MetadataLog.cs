@@ -223,9 +223,10 @@ internal sealed class MetadataLog : IDisposable
         if (offset <= StartOffset || offset >= EndOffset) return offset;
         if (_log.Read(offset, maxBytes: 1, wholeFirstBatch: true, EndOffset).Region is not { } region) return offset;
         using IFileLease file = region.File;
-        Span<byte> baseOffset = stackalloc byte[sizeof(long)];
-        if (file.ReadAt(region.Position, baseOffset) < baseOffset.Length) throw Damaged();
-        return Math.Min(offset, BinaryPrimitives.ReadInt64BigEndian(baseOffset));
+        Span<byte> header = stackalloc byte[RecordBatchHeader.Size];
+        if (file.ReadAt(region.Position, header) < header.Length) throw Damaged();
+        long start = Math.Min(offset, BinaryPrimitives.ReadInt64BigEndian(header));
+        return start == offset || HasItsBaseOffset(header) ? start : throw Damaged();
     }
 
     /// <summary>Replaces the whole log by a snapshot of the leader, which was written completely.</summary>

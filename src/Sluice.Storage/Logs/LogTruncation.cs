@@ -81,7 +81,8 @@ internal static class LogTruncation
 
         // The new segment comes first, because recovery takes a log without any segment for one that has lost its records.
         if (state.Segments.HasBase(offset)) TruncateTo(state, offset, nowMs);
-        state.Inventory.Release(0, state.Segments.Count, cutsEnd: true, newStart: offset);
+        long oldStart = state.Segments[0].BaseOffset;
+        state.Inventory.Release(0, state.Segments.Count, cutsEnd: true, newStart: Math.Max(offset, oldStart));
         LogSegment first = state.Segments.HasBase(offset)
             ? state.Segments[state.Segments.FloorIndex(offset)]
             : LogSegment.Create(state.Directory, state.Path, offset, nowMs);
@@ -100,6 +101,7 @@ internal static class LogTruncation
         for (int i = dropped.Length - 1; i >= 0; i--) state.DeleteFiles(dropped[i]);
         using (state.Lock.EnterScope()) state.AddSegment(first);
         state.Directory.Disk.SyncDirectory(state.Path);
+        if (offset < oldStart) state.Inventory.Release(0, 0, newStart: offset); // not before its segment exists
         LocalStartFile.Delete(state);
         using (state.Lock.EnterScope()) state.RemovedBelow = 0;
         state.SaveEpochs();

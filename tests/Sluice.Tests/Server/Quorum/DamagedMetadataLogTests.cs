@@ -172,6 +172,7 @@ public sealed class DamagedMetadataLogTests
         using (IDiskFile file = disk.Open(Log, DiskOpenMode.ReadWrite)) file.WriteAt(position + 7, [(byte)(offset - 1)]);
 
         Assert.Empty(log.ReadBatches(offset, log.EndOffset, 1000));
+        Assert.Throws<MetadataFaultException>(() => log.FindBatchStart(offset));
     }
 
     [Fact]
