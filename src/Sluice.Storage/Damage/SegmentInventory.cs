@@ -278,7 +278,8 @@ internal sealed class SegmentInventory(LogState state)
         {
             using IDiskFile file = state.Directory.Disk.Open(Path, DiskOpenMode.OpenOrCreate);
             long end = file.Length;
-            file.WriteAt(end, Encoding.ASCII.GetBytes(end == 0 ? FirstLines + lines : lines));
+            string first = FirstLines; // a file that was cut before its start must not look like that of an older release
+            file.WriteAt(end, Encoding.ASCII.GetBytes(end < first.Length ? first + lines : lines));
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {

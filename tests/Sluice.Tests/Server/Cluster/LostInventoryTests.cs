@@ -159,8 +159,10 @@ public sealed class LostInventoryTests
         DamageScenes.AssertEqual(cluster);
     }
 
-    [Fact]
-    public void A_first_segment_is_missed_although_a_stop_has_begun_a_new_inventory()
+    [Theory]
+    [InlineData(Loss.Deleted)]
+    [InlineData(Loss.Shortened)]
+    public void A_first_segment_is_missed_although_a_stop_has_begun_a_new_inventory(Loss loss)
     {
         DamagedCluster cluster = DamageScenes.WriteKeys();
         SteppedMember harmed = cluster.Replicas[1];
@@ -169,7 +171,7 @@ public sealed class LostInventoryTests
         cluster.WaitUntilSound();
 
         DeleteSegment(harmed, 0);
-        harmed.Disk.DeleteFile(Inventory);
+        LoseLine(harmed, loss, baseOffset: 0);
         cluster.Restart(harmed, static () => { });
 
         cluster.WaitUntilSound();
