@@ -293,7 +293,7 @@ internal sealed class MetadataLog : IDisposable
         return sound;
     }
 
-    /// <summary>Returns false if an earlier batch has the offset with which one claims to begin, so that damage has lowered it.</summary>
+    /// <summary>Returns false if damage has lowered a batch's base offset. A read at that offset then finds another batch.</summary>
     private bool HasItsBaseOffset(ReadOnlySpan<byte> batch)
     {
         long baseOffset = BinaryPrimitives.ReadInt64BigEndian(batch);

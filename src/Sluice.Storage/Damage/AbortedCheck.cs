@@ -6,7 +6,7 @@ using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Damage;
 
-/// <summary>Compares a transaction index for which the inventory has no checksum with the batches, while the log is being opened.</summary>
+/// <summary>Compares a transaction index with its batches. A start does that if the inventory has no checksum for it.</summary>
 internal static class AbortedCheck
 {
     /// <summary>Reads a whole segment. Returns true if recovery would make a better index than the one that it has.</summary>

@@ -36,7 +36,7 @@ internal sealed class InventoryFile
 
     public (ListedSegment Active, uint EpochSum)? Closed { get; private set; }
 
-    /// <summary>No segment below this offset is missed.</summary>
+    /// <summary>The segments below this offset were deleted on purpose.</summary>
     public long StartOffset => Math.Max(_start ?? 0, Scope.FirstOffset);
 
     /// <summary>True if it is from a release that doesn't note the start.</summary>
