@@ -20,6 +20,9 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
 
     public long SizeBytes { get; private set; }
 
+    /// <summary>Returns false if no metadata log reaches the offset or the epoch in the name of a snapshot.</summary>
+    public static bool IsPossible(OffsetAndEpoch id) => id.Offset <= MaxOffset && id.Epoch <= QuorumState.MaxStoredEpoch;
+
     /// <summary>Finds the snapshots on disk and deletes unfinished ones that a crash has left. Throws if a name is wrong.</summary>
     public void Load()
     {
@@ -32,7 +35,7 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
                 || entry.Name.EndsWith(SnapshotName.Suffix + SnapshotName.DeletedSuffix, StringComparison.Ordinal);
             if (isLeftover) disk.DeleteFile($"{directory}/{entry.Name}");
             if (!SnapshotName.TryParse(entry.Name, out OffsetAndEpoch id) || id == SnapshotName.Bootstrap) continue;
-            if (id.Offset > MaxOffset || id.Epoch > QuorumState.MaxStoredEpoch)
+            if (!IsPossible(id))
             {
                 throw new MetadataFaultException(
                     $"No metadata log reaches the offset or the epoch in the name of {directory}/{entry.Name}. Move the file away.")
@@ -44,7 +47,7 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
             SizeBytes += entry.Length;
         }
 
-        if (Latest is { } latest) _marks.ThrowIfRenamed(latest);
+        if (Latest is { } latest) _marks.ThrowIfMisnamed(latest);
     }
 
     /// <summary>Notes the names of the snapshots that <see cref="Load"/> has found. Must be called before one is deleted.</summary>

@@ -38,8 +38,7 @@ internal sealed class PartialSnapshotFile
     {
         using (IDiskFile file = _disk.Open(_path + SnapshotName.PartSuffix, DiskOpenMode.ReadWrite)) file.Flush();
         StoredSnapshot snapshot = SnapshotFile.Read(_disk, _path + SnapshotName.PartSuffix, Id)!;
-        _disk.Rename(_path + SnapshotName.PartSuffix, _path);
-        _disk.SyncDirectory(_directory);
+        SnapshotFile.Publish(_disk, _directory, _path);
         return snapshot;
     }
 

@@ -11,7 +11,6 @@ namespace Sluice.Server.Quorum;
 internal sealed class SetAsideMetadata(LogDirectory directory)
 {
     private const string KeptName = "kept";
-    private const long MaxOffset = 1L << 61;
 
     private readonly IDisk _disk = directory.Disk;
 
@@ -47,7 +46,7 @@ internal sealed class SetAsideMetadata(LogDirectory directory)
         foreach (DiskEntry file in _disk.List(folder))
         {
             if (!SnapshotName.TryParse(file.Name, out OffsetAndEpoch id)) continue;
-            if (id.Offset is > 0 and <= MaxOffset && id.Epoch <= QuorumState.MaxStoredEpoch) yield return (folder, id);
+            if (id.Offset > 0 && MetadataSnapshots.IsPossible(id)) yield return (folder, id);
         }
     }
 
@@ -56,7 +55,7 @@ internal sealed class SetAsideMetadata(LogDirectory directory)
         string path = $"{folder}/{SnapshotName.Of(id)}";
         try
         {
-            new SnapshotMarks(_disk, folder).ThrowIfRenamed(id);
+            new SnapshotMarks(_disk, folder).ThrowIfMisnamed(id);
 
             // With a snapshot from before the quorum grew, its only voter would lead without asking anybody.
             return SnapshotFile.Read(_disk, path, id) is null or { Membership.Voters.Count: 1 }

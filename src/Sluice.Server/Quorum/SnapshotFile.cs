@@ -35,9 +35,16 @@ internal static class SnapshotFile
             throw;
         }
 
-        disk.Rename(part, path);
-        disk.SyncDirectory(directory);
+        Publish(disk, directory, path);
         return position;
+    }
+
+    /// <summary>Gives a flushed <c>.part</c> file the path of its snapshot, durably.</summary>
+    public static void Publish(IDisk disk, string directory, string path)
+    {
+        new SnapshotMarks(disk, directory).Admit(path + SnapshotName.PartSuffix);
+        disk.Rename(path + SnapshotName.PartSuffix, path);
+        disk.SyncDirectory(directory);
     }
 
     /// <summary>

@@ -44,6 +44,19 @@ public sealed class RenamedSnapshotTests
     }
 
     [Fact]
+    public void A_copy_with_the_name_of_a_later_offset_does_not_replace_the_log()
+    {
+        AtomicFile.Write(_disk, PathOf(100), AtomicFile.Read(_disk, PathOf(0)));
+
+        var refused = Assert.Throws<MetadataFaultException>(() => Open(_disk));
+
+        Assert.Contains($"is a copy of {SnapshotName.Of(_id)}", refused.Message, StringComparison.Ordinal);
+        _disk.DeleteFile(PathOf(100));
+        using MetadataFixture node = new MetadataFixture(_disk.CrashImage(CrashPolicies.KeepAll), dynamicQuorum: false).Run();
+        Assert.NotNull(node.Image.Topics.Find("later"));
+    }
+
+    [Fact]
     public void A_snapshot_of_another_program_is_believed_and_known_from_then_on()
     {
         StoredSnapshot own = SnapshotFile.Read(_disk, PathOf(0), _id)!;
@@ -61,8 +74,10 @@ public sealed class RenamedSnapshotTests
     [InlineData(DiskFailure.Io)]
     public void A_fetched_snapshot_with_the_bytes_of_an_older_one_is_believed_even_if_it_cannot_be_noted(DiskFailure failure)
     {
-        AtomicFile.Write(_disk, PathOf(100), AtomicFile.Read(_disk, PathOf(0)));
         _disk.Faults = new FailingMarks(failure);
+        PartialSnapshotFile fetched = new MetadataSnapshots(_disk, Folder).BeginCopy(_id with { Offset = _id.Offset + 100 });
+        fetched.Append(AtomicFile.Read(_disk, PathOf(0)));
+        fetched.Complete();
 
         Open(_disk);
 
