@@ -16,6 +16,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
 {
     private readonly InventoryFile _file = file;
     private readonly List<DamagedRange> _doubts = [];
+    private long? _lostStartEnd;
 
     /// <summary>Everything below this offset was flushed, and never removed by a truncation.</summary>
     public long FlushedEnd => _file.FlushedEnd;
@@ -23,7 +24,19 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     /// <summary>
     /// The recovery point, which may be later than the checkpoint's. After a clean stop it also says where the log ends.
     /// </summary>
-    public long RecoveryPoint => opening is { CleanShutdown: true, RecoveryPoint: 0 } ? 0 : Math.Max(opening.RecoveryPoint, FlushedEnd);
+    public long RecoveryPoint => opening is { CleanShutdown: true, RecoveryPoint: 0 }
+        ? 0
+        : Math.Max(Math.Max(opening.RecoveryPoint, FlushedEnd), _lostStartEnd ??= FindEndOfLostStart());
+
+    /// <summary>The records below this offset were deleted on purpose.</summary>
+    private long DeletedTo => Math.Max(opening.LogStartOffset, _file.StartOffset);
+
+    /// <summary>After a crash, the leader epochs may not know of the last retention. Only the inventory does.</summary>
+    private bool KnowsStart => IsExpected && !_file.LacksStart;
+
+    /// <summary>True if nothing was flushed, so that a power cut may have taken the first log file and left later ones.</summary>
+    private bool MayStartBeTorn => opening is { CleanShutdown: false, IsSameBoot: false, DistrustsGaps: true, IsAssignedElsewhere: false }
+        && !_file.HasLostLines && Math.Max(Math.Max(opening.RecoveryPoint, FlushedEnd), opening.CleanerOffset) <= DeletedTo;
 
     /// <summary>The active segment at the end of the last run, if that has closed the log.</summary>
     private (ListedSegment Active, uint EpochSum)? Closed =>
@@ -105,23 +118,22 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     public void DoubtStart(bool areEpochsLost)
     {
         if (!state.Damage.IsTracked || opening.IsOnlyReplica || state.Segments.Count == 0) return;
-
-        // After a crash, the leader epochs may not know of the last retention. Only the inventory does.
-        bool isLoss = IsExpected && !_file.LacksStart && RecoveryPoint >= state.Segments[0].BaseOffset;
-        if (!isLoss && !(opening.CleanShutdown && Closed is null && state.Epochs.LatestEpoch >= 0)) return;
-        long deletedTo = Math.Max(opening.LogStartOffset, _file.StartOffset);
-        long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : state.Epochs.Entries[0].StartOffset, deletedTo);
+        bool isLoss = KnowsStart && RecoveryPoint >= state.Segments[0].BaseOffset;
+        bool isTorn = KnowsStart && MayStartBeTorn; // then the recovery ends the log at the empty segment
+        if (!isLoss && !isTorn && !(opening.CleanShutdown && Closed is null && state.Epochs.LatestEpoch >= 0)) return;
+        long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : state.Epochs.Entries[0].StartOffset, DeletedTo);
         if (start >= state.Segments[0].BaseOffset || state.Segments[0].BaseOffset - start > int.MaxValue) return;
         LogSegment lost = AddEmpty(start, orphans: null);
         lost.MustReachEnd = isLoss;
         if (isLoss) state.Damage.Suspect(lost);
-        else _doubts.Add(new DamagedRange(start, state.Segments[1].BaseOffset, IsCertain: false));
+        else if (!isTorn) _doubts.Add(new DamagedRange(start, state.Segments[1].BaseOffset, IsCertain: false));
     }
 
     /// <summary>When the log is open: surveys what is suspect, and brings the inventory up to date.</summary>
     public void Finish(long recoveredFrom)
     {
         if (!state.Damage.IsTracked) return;
+        ReportCut();
         foreach (RecoveryLoss loss in state.RecoveryLosses) SuspectLoss(loss, recoveredFrom);
         foreach (DamagedRange range in _file.Ranges) Remember(range);
         int listed = 0;
@@ -147,6 +159,31 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
         bool hasNewStart = IsExpected && !opening.CleanShutdown && listed == 0 && state.Segments[0].BaseOffset > _file.StartOffset;
         bool isShorter = _file.Closed?.Active.EndOffset > state.LogEndOffset;
         state.Inventory.Continue(_file, fits: listed == _file.Segments.Count && !hasNewStart && !isShorter);
+    }
+
+    /// <summary>
+    /// Returns the offset of the first log file if earlier ones are missing after a crash that can't have taken them, or else 0. They count
+    /// as flushed, so that they are repaired, and the recovery keeps the records behind them.
+    /// </summary>
+    private long FindEndOfLostStart()
+    {
+        if (opening.CleanShutdown || !opening.HasOtherReplicas || !KnowsStart || MayStartBeTorn) return 0;
+        long first = long.MaxValue;
+        foreach (DiskEntry entry in asLeft)
+        {
+            if (!SegmentFiles.TryParseOffset(entry.Name, out long offset)) continue;
+            if (entry.Name.AsSpan(entry.Name.IndexOf('.')) is SegmentFiles.Log or SegmentFiles.Log + SegmentFiles.Swap)
+                first = Math.Min(first, offset);
+        }
+
+        return first > DeletedTo && first <= LogState.MaxOffset ? first : 0;
+    }
+
+    /// <summary>A power cut takes the ends of many logs. But the end of a process takes nothing that was written.</summary>
+    private void ReportCut()
+    {
+        if (opening is { HasOtherReplicas: true, IsSameBoot: true } && state.LogEndOffset < opening.HighWatermark)
+            state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Cut, state.LogEndOffset, opening.HighWatermark, 0));
     }
 
     /// <summary>Returns false, and takes the segment off the list, if recovery has made another one of it.</summary>
@@ -234,7 +271,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
         for (int i = 0; i < count; i++)
         {
             (LogSegment segment, long end) = (state.Segments[i], state.Segments.EndOffset(i, RecoveryPoint));
-            if (segment.Listed is not null || end <= Math.Max(opening.LogStartOffset, _file.StartOffset)) continue;
+            if (segment.Listed is not null || end <= DeletedTo) continue;
             if (segment.SizeBytes > 0 && segment.HasItsIndexes())
                 segment.HasWrongAborted = AbortedCheck.IsWrong(state, segment, end, isTiered: LocalStartFile.BelongsTo(asLeft));
         }

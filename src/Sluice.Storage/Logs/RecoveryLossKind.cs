@@ -20,4 +20,7 @@ public enum RecoveryLossKind
 
     /// <summary>The log of an only replica ends before its last known high watermark. The offsets in between are used again.</summary>
     EndsEarly,
+
+    /// <summary>The log of one of several replicas ends before its last known high watermark, and no power cut explains that.</summary>
+    Cut,
 }

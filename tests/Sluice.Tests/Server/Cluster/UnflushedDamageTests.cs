@@ -88,6 +88,67 @@ public sealed class UnflushedDamageTests
         Assert.Equal((1, 0), (Replica(only).Log!.LogEndOffset, cluster.CountLines("Found damage")));
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_first_segment_that_is_lost_before_its_flush_is_fetched_again(bool isPowerCut, bool keepsIndexes)
+    {
+        DamagedCluster cluster = WriteUnflushed(replicas: 3);
+        SteppedMember harmed = cluster.Replicas[0];
+        cluster.Pass(60_000); // for the checkpoint of recovery points
+        cluster.Roll();
+        Assert.Equal(0, Replica(harmed).Log!.RecoveryPoint);
+        if (isPowerCut) harmed.Crash(CrashPolicies.KeepAll);
+        else harmed.Kill();
+        if (keepsIndexes) harmed.Disk.DeleteFile(PathOf(0));
+        else DeleteSegment(harmed, 0);
+
+        cluster.Start(harmed);
+
+        Assert.Equal(0, Replica(harmed).Log!.LogStartOffset);
+        cluster.WaitUntilSound();
+        Assert.Equal(isPowerCut ? 0 : 1, cluster.CountLines("Found damage"));
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void The_records_behind_a_lost_first_segment_stay_although_nothing_says_that_they_were_flushed()
+    {
+        DamagedCluster cluster = WriteUnflushed(replicas: 2);
+        cluster.Write(3);
+        Array.ForEach(cluster.Replicas, static one => one.Kill());
+        SteppedMember harmed = cluster.Replicas[0];
+        harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
+        harmed.Disk.DeleteFile("/data/recovery-point-offset-checkpoint");
+        DeleteSegment(harmed, 0);
+
+        cluster.Start(harmed);
+
+        Assert.Equal((0, 8), (Replica(harmed).Log!.LogStartOffset, Replica(harmed).Log!.LogEndOffset));
+        cluster.Start(cluster.Replicas[1]);
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Theory]
+    [InlineData(2, 1)]
+    [InlineData(PerSegment, 0)]
+    public void A_killed_replica_warns_if_it_ends_before_its_high_watermark(int batchesLeft, int warnings)
+    {
+        DamagedCluster cluster = WriteUnflushed(replicas: 3);
+        SteppedMember harmed = cluster.Replicas[1];
+        harmed.Kill();
+        Shorten(harmed, 0, batchesLeft);
+
+        cluster.Start(harmed);
+
+        Assert.Equal(warnings, cluster.CountLines("were committed, but the log ends before them"));
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
     private static DamagedCluster WriteUnflushed(short replicas)
     {
         var cluster = new DamagedCluster(replicas);
