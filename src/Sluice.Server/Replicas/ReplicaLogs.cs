@@ -28,6 +28,7 @@ internal sealed class ReplicaLogs(ReplicaServices services, LogDirectoryChooser 
             }
             try
             {
+                LogDirectoryIdentity.ThrowIfUnmounted(directory.Disk, directory.Path);
                 if (directory.IsNameTaken(name))
                 {
                     services.Log.NameTaken(name, directory.Path);

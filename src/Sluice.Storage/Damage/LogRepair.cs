@@ -174,7 +174,7 @@ public readonly struct LogRepair
         {
             // Otherwise the log would be made again on the disk below the mount point.
             if (!disk.FileExists($"{state.Directory.Path}/{MetaProperties.FileName}"))
-                throw new DiskException("open", state.Directory.Path, "The log directory is gone. Is its volume mounted?", DiskFailure.Io);
+                throw LogDirectoryIdentity.Gone(state.Directory.Path);
             disk.CreateDirectory(state.Path);
             new PartitionMetadataFile(disk, state.TopicIdPath).WriteUnsynced(state.TopicId);
             state.LocalStartFile?.Write(disk, state.Path);

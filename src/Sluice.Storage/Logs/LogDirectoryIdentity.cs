@@ -15,6 +15,19 @@ public static class LogDirectoryIdentity
         return content is null ? null : MetaProperties.Parse(path, content);
     }
 
+    /// <summary>
+    /// Throws <see cref="DiskException"/> if an open directory has neither its identity nor a folder any more. A new log would lie below
+    /// the mount point, and be hidden when the volume returns.
+    /// </summary>
+    public static void ThrowIfUnmounted(IDisk disk, string directory)
+    {
+        if (!disk.FileExists($"{directory}/{MetaProperties.FileName}") && !disk.List(directory).Any(static entry => entry.IsDirectory))
+            throw Gone(directory);
+    }
+
+    internal static DiskException Gone(string directory) =>
+        new("open", directory, "The log directory is gone. Is its volume mounted?", DiskFailure.Io);
+
     /// <summary>Formats a directory and creates it if it does not exist.</summary>
     public static void Format(IDisk disk, string directory, MetaProperties properties, long nowMs)
     {

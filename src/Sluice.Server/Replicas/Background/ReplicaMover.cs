@@ -69,6 +69,7 @@ internal sealed class ReplicaMover
         if (log.Directory == target) return ErrorCode.None;
         try
         {
+            LogDirectoryIdentity.ThrowIfUnmounted(target.Disk, target.Path);
             if (target.IsNameTaken(partition.Name)) return ErrorCode.KafkaStorageError;
             if (target.ClearPlaceOf(partition.Name) is { } stray) _services.Log.StrayRenamed($"{target.Path}/{partition.Name}", stray);
             _moves.Add((partition, log.BeginMove(target)));
