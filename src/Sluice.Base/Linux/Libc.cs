@@ -60,6 +60,10 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "syscall", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     internal static partial long FStatAt(long number, long directory, string path, byte* into, long flags);
 
+    /// <summary>The C library has a function for this only since glibc 2.30.</summary>
+    [LibraryImport(Library, EntryPoint = "syscall", SetLastError = true)]
+    internal static partial long GetDents(long number, long directory, byte* into, long bytes);
+
     [LibraryImport(Library, EntryPoint = "statvfs", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     internal static partial int StatVfs(string path, ulong* into);
 

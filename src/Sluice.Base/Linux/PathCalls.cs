@@ -1,3 +1,6 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
 namespace Sluice.Base.Linux;
 
 /// <summary>The system calls for paths, file locks, the page cache and disk space. Any thread may use them.</summary>
@@ -8,6 +11,7 @@ public static unsafe class PathCalls
     private const int AtEmptyPath = 0x1000;
     private const int RenameExchange = 2;
     private const int StatBytes = 144;
+    private const int NamesBytes = 4096;
     private const int TypeMask = 0xF000;
     private const int TypeDirectory = 0x4000;
     private const int TypeLink = 0xA000;
@@ -16,6 +20,7 @@ public static unsafe class PathCalls
     private const long CacheStatNumber = 451;
 
     private static readonly long StatNumber = Processor.IsX64 ? 262 : 79;
+    private static readonly long NamesNumber = Processor.IsX64 ? 217 : 61;
     private static readonly long RenameNumber = Processor.IsX64 ? 316 : 276;
     private static readonly bool MayAskForPages = !IsFilteredBySystemd();
 
@@ -57,6 +62,26 @@ public static unsafe class PathCalls
 
     /// <summary>Returns the properties of an open file.</summary>
     public static Errno Stat(int descriptor, out FileStat stat) => Stat(descriptor, "", AtEmptyPath, out stat);
+
+    /// <summary>Adds the names in a directory that has just been opened, in any order, and without "." and "..".</summary>
+    public static Errno ReadNames(int directory, ICollection<string> into)
+    {
+        byte* raw = stackalloc byte[NamesBytes];
+        for (long count; (count = Libc.GetDents(NamesNumber, directory, raw, NamesBytes)) != 0;)
+        {
+            // A directory that was deleted meanwhile has no further names.
+            if (count < 0 && SysResult.LastError is not Errno.EINTR and var error) return error == Errno.ENOENT ? Errno.None : error;
+
+            // Offsets in struct linux_dirent64: its own length 16, name 19.
+            for (byte* entry = raw; entry < raw + count; entry += *(ushort*)(entry + 16))
+            {
+                ReadOnlySpan<byte> name = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(entry + 19);
+                if (!name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8)) into.Add(Encoding.UTF8.GetString(name));
+            }
+        }
+
+        return Errno.None;
+    }
 
     /// <summary>Returns the space of the file system that has this path.</summary>
     public static Errno Space(string path, out FileSystemSpace space)

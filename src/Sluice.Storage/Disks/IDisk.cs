@@ -16,7 +16,9 @@ public interface IDisk
     /// <summary>Opens a file for reading and writing.</summary>
     IDiskFile Open(string path, DiskOpenMode mode);
 
-    /// <summary>Opens a file for reading. Returns null if <paramref name="path"/> is no file.</summary>
+    /// <summary>
+    /// Opens a file that is read at once: its length may stay that of this moment. Returns null if <paramref name="path"/> is no file.
+    /// </summary>
     IDiskFile? OpenIfExists(string path) => FileExists(path) ? Open(path, DiskOpenMode.Read) : null;
 
     /// <summary>Returns true if <paramref name="path"/> is a file.</summary>

@@ -29,9 +29,10 @@ public sealed class LinuxDisk : IDisk
         SysResult opened = FileCalls.Open(path, OpenFlags.ReadOnly | OpenFlags.NonBlocking | OpenFlags.KeepsAccessTime);
         if (opened.Ok)
         {
-            var file = new LinuxFile((int)opened.Value, path);
-            if (PathCalls.Stat(file.Descriptor, out FileStat stat) == Errno.None && !stat.IsDirectory) return file;
-            file.Dispose();
+            int descriptor = (int)opened.Value;
+            bool isFile = PathCalls.Stat(descriptor, out FileStat stat) == Errno.None && !stat.IsDirectory;
+            if (isFile) return new LinuxFile(descriptor, path, stat.Size);
+            _ = FileCalls.Close(descriptor);
         }
 
         return opened.Error != Errno.ENOENT && FileExists(path) ? Open(path, DiskOpenMode.Read) : null;
@@ -67,9 +68,8 @@ public sealed class LinuxDisk : IDisk
     /// <inheritdoc/>
     public IReadOnlyList<DiskEntry> List(string directory, string prefix)
     {
-        var entries = new List<DiskEntry>();
-        List<string> names = Names(directory);
-        using var folder = new LinuxFile(OpenDescriptor(directory, OpenFlags.ReadOnly | OpenFlags.Directory), directory);
+        using LinuxFile folder = OpenFolder(directory, out List<string> names);
+        var entries = new List<DiskEntry>(prefix.Length == 0 ? names.Count : 0);
         foreach (string name in names)
         {
             if (!name.StartsWith(prefix, StringComparison.Ordinal)) continue;
@@ -121,7 +121,8 @@ public sealed class LinuxDisk : IDisk
         Errno error = PathCalls.Unlink(path);
         if (error is Errno.None or Errno.ENOENT) return;
         if (error != Errno.EISDIR) LinuxFailure.ThrowIf(error, "delete", path);
-        foreach (string name in Names(path)) DeleteDirectory($"{path}/{name}");
+        OpenFolder(path, out List<string> names).Dispose();
+        foreach (string name in names) DeleteDirectory($"{path}/{name}");
         Errno removed = PathCalls.RemoveDirectory(path);
         if (removed != Errno.ENOENT) LinuxFailure.ThrowIf(removed, "delete", path);
     }
@@ -150,35 +151,33 @@ public sealed class LinuxDisk : IDisk
         return error is Errno.EAGAIN or Errno.EACCES ? null : throw LinuxFailure.From(error, "lock", path);
     }
 
-    private static int OpenDescriptor(string path, OpenFlags flags)
+    /// <summary>A new time of access would make a start write the inodes of all logs. Only the owner of a file may prevent that.</summary>
+    private static int OpenDescriptor(string path, OpenFlags flags, string operation = "open")
     {
-        SysResult opened = FileCalls.Open(path, flags);
-        LinuxFailure.ThrowIf(opened.Error, "open", path);
+        // A refusal could come after the file was created, and then a second attempt would find it there.
+        bool keepsTime = (flags & OpenFlags.Create) == 0;
+        SysResult opened = FileCalls.Open(path, keepsTime ? flags | OpenFlags.KeepsAccessTime : flags);
+        if (keepsTime && opened.Error is Errno.EPERM or Errno.EACCES or Errno.EINVAL) opened = FileCalls.Open(path, flags);
+        LinuxFailure.ThrowIf(opened.Error, operation, path);
         return (int)opened.Value;
     }
 
     private static DiskEntry Entry(string name, in FileStat stat) =>
         new(name, stat.IsDirectory, stat.IsDirectory ? 0 : stat.Size, stat.ModifiedMs) { FileId = stat.FileId };
 
-    private static List<string> Names(string directory)
+    private static LinuxFile OpenFolder(string directory, out List<string> names)
     {
+        var folder = new LinuxFile(OpenDescriptor(directory, OpenFlags.ReadOnly | OpenFlags.Directory, "list"), directory);
         try
         {
-            var names = new List<string>();
-            foreach (string path in Directory.EnumerateFileSystemEntries(directory)) names.Add(Path.GetFileName(path));
-            return names;
+            names = [];
+            LinuxFailure.ThrowIf(PathCalls.ReadNames(folder.Descriptor, names), "list", directory);
+            return folder;
         }
-        catch (DirectoryNotFoundException e)
+        catch
         {
-            throw new DiskException("list", directory, e.Message, DiskFailure.NotFound);
-        }
-        catch (UnauthorizedAccessException e)
-        {
-            throw new DiskException("list", directory, e.Message, DiskFailure.Denied);
-        }
-        catch (IOException e)
-        {
-            throw new DiskException("list", directory, e.Message, DiskFailure.Io);
+            folder.Dispose();
+            throw;
         }
     }
 }

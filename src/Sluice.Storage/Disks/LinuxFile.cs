@@ -8,7 +8,7 @@ namespace Sluice.Storage.Disks;
 /// descriptor to the next file, so whoever shares this object must count its users, as <c>FileLeases</c> does. Our own check only turns a
 /// mistake into an error; it does not prevent a race.
 /// </summary>
-internal sealed class LinuxFile(int descriptor, string path) : IDiskFile
+internal sealed class LinuxFile(int descriptor, string path, long knownLength = -1) : IDiskFile
 {
     private int _descriptor = descriptor;
 
@@ -20,6 +20,7 @@ internal sealed class LinuxFile(int descriptor, string path) : IDiskFile
     {
         get
         {
+            if (knownLength >= 0) return knownLength;
             LinuxFailure.ThrowIf(PathCalls.Stat(Live("stat"), out FileStat stat), "stat", path);
             return stat.Size;
         }

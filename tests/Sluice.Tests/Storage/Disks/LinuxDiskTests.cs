@@ -39,6 +39,28 @@ public sealed class LinuxDiskTests : FileSystemConformance
     }
 
     [Fact]
+    public void A_listing_has_all_names_even_if_they_are_many_and_long()
+    {
+        string[] names = [.. Enumerable.Range(100, 140).Select(static i => $"..{i}é{new string('x', i)}")];
+        foreach (string name in names) Disk.CreateDirectory($"{Root}/many/{name}");
+
+        Assert.Equal(names, Disk.List($"{Root}/many").Select(static entry => entry.Name));
+    }
+
+    [Fact]
+    public void Reading_and_listing_leave_the_times_of_access_alone()
+    {
+        File.WriteAllText($"{Root}/f", "x");
+        string[] paths = [Root, $"{Root}/f"];
+        foreach (string path in paths) File.SetLastAccessTimeUtc(path, DateTime.UnixEpoch);
+
+        Disk.List(Root);
+        using (IDiskFile file = Disk.Open($"{Root}/f", DiskOpenMode.ReadWrite)) file.ReadAt(0, new byte[1]);
+
+        Assert.All(paths, static path => Assert.Equal(DateTime.UnixEpoch, File.GetLastAccessTimeUtc(path)));
+    }
+
+    [Fact]
     public void A_pipe_is_an_empty_file()
     {
         using (Process make = Process.Start("mkfifo", $"{Root}/pipe")) make.WaitForExit();
