@@ -41,7 +41,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     public void Find(LogsToOpen queue)
     {
         directory.CleanShutdown.Delete();
-        foreach (PartitionDirectoryEntry entry in directory.ListPartitions(services.Log.FolderIgnored))
+        foreach (PartitionDirectoryEntry entry in directory.ListPartitions(services.Log.FolderIgnored, ids.Has))
         {
             if (entry.Name.Partition.Topic == TopicNames.ClusterMetadata) continue;
             try

@@ -50,6 +50,8 @@ internal sealed class StoredTopicIds
         return true;
     }
 
+    public bool Has(TopicPartition partition) => Find(partition) is not null;
+
     /// <summary>Returns null if the id was not read.</summary>
     public Uuid? Find(TopicPartition partition) => _expected.BinarySearch(partition) is >= 0 and int index ? _ids[index] : null;
 }

@@ -141,7 +141,11 @@ public sealed partial class LogDirectory : IDisposable
     /// Returns the folders of partitions, sorted by name. Others, such as <c>lost+found</c> or the log directory of another node, are
     /// ignored; their paths go to <paramref name="foreign"/>.
     /// </summary>
-    public IReadOnlyList<PartitionDirectoryEntry> ListPartitions(Action<string>? foreign = null)
+    public IReadOnlyList<PartitionDirectoryEntry> ListPartitions(Action<string>? foreign = null) =>
+        ListPartitions(foreign, hasTopicId: static _ => false);
+
+    /// <summary>The same, but does not look into the current folders whose topic ids the caller has read already.</summary>
+    public IReadOnlyList<PartitionDirectoryEntry> ListPartitions(Action<string>? foreign, Predicate<TopicPartition> hasTopicId)
     {
         var found = new List<PartitionDirectoryEntry>();
         foreach (DiskEntry entry in Disk.List(Path))
@@ -149,7 +153,7 @@ public sealed partial class LogDirectory : IDisposable
             if (!entry.IsDirectory || entry.Name == RemoteIndexCache) continue;
             string path = $"{Path}/{entry.Name}";
             bool isPartition = PartitionDirectoryName.TryParse(entry.Name, out PartitionDirectoryName name)
-                && IsForeign(path) != true;
+                && ((name.Kind == PartitionDirectoryKind.Current && hasTopicId(name.Partition)) || IsForeign(path) != true);
             if (isPartition) found.Add(new PartitionDirectoryEntry(path, name));
             else foreign?.Invoke(path);
         }

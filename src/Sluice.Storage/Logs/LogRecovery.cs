@@ -11,6 +11,8 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal sealed class LogRecovery(LogState state, LogOpenState opening, List<long> snapshots, long nowMs)
 {
+    private const int SmallIndexEntries = 512;
+
     /// <summary>
     /// The log was flushed up to here. No checkpoint knows a restored folder, but each roll and each clean stop has left a snapshot in it.
     /// </summary>
@@ -89,6 +91,9 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         if (wasOpen) first = Math.Max(0, state.Segments.FloorIndex(opening.RecoveryPoint));
         first = RebuildIndexes(first);
         bool isSound = opening.CleanShutdown && state.Segments.Active.HasItsIndexes();
+
+        // The search for the end needs the last entry, and the open log needs all. A large index may yet turn out to be useless.
+        if (isSound && state.Segments.Active.Offsets.Entries is { Count: <= SmallIndexEntries } entries) entries.Load();
         if (isSound && !Overflows(first, out long end) && !IsBehindLog(end) && WasClosedAt(end)) state.LogEndOffset = end;
         else RecoverFrom(first);
     }

@@ -15,6 +15,9 @@ namespace Sluice.Storage.Segments;
 /// </summary>
 internal sealed partial class LogSegment
 {
+    /// <summary>With the default <c>index.interval.bytes</c>, all headers behind the last index entry lie within so many bytes.</summary>
+    private const int TailBytes = 4096 + BatchScan.BufferSize;
+
     private readonly string _directory;
     private readonly IndexBudget _budget;
     private readonly SpareSpace _spare = new();
@@ -176,7 +179,7 @@ internal sealed partial class LogSegment
         next = BaseOffset;
         if (SizeBytes == 0) return true;
         using var lease = Log.Acquire();
-        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        Span<byte> buffer = stackalloc byte[TailBytes];
         var scan = new BatchScan(lease, Math.Clamp(Offsets.Last().Position, 0, SizeBytes), SizeBytes, buffer);
         while (scan.MoveNext())
         {

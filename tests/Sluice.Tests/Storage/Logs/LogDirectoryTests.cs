@@ -150,6 +150,16 @@ public sealed class LogDirectoryTests
     }
 
     [Fact]
+    public void A_folder_whose_topic_id_was_read_is_not_examined_again()
+    {
+        _disk.CreateDirectory("/d/a-0/inner");
+        _disk.CreateDirectory("/d/node-1/inner");
+        using LogDirectory directory = Open();
+
+        Assert.Equal("/d/a-0", Assert.Single(directory.ListPartitions(null, static partition => partition.Topic == "a")).Path);
+    }
+
+    [Fact]
     public void Going_offline_is_reported_once()
     {
         using LogDirectory directory = Open();

@@ -139,6 +139,34 @@ public sealed class PartitionLogTests
     }
 
     [Fact]
+    public void A_clean_start_opens_a_small_offset_index_only_once()
+    {
+        using var fixture = new LogFixture(new LogSettings { IndexIntervalBytes = 200 });
+        for (int i = 0; i < 10; i++) fixture.AppendOk(new Batch { ValueSize = 100 });
+        fixture.Log.Close(clean: true);
+        var opens = new CountingFaults(DiskOperationKind.Open, SegmentFiles.OffsetIndex);
+        fixture.Memory.Faults = opens;
+
+        fixture.Open(recoveryPoint: 10);
+
+        Assert.Equal((1, 10L), (opens.Count, fixture.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public void A_clean_start_finds_the_end_of_small_batches_with_one_read()
+    {
+        using var fixture = new LogFixture();
+        for (int i = 0; i < 20; i++) fixture.AppendOk(new Batch { ValueSize = 100 });
+        fixture.Log.Close(clean: true);
+        var reads = new CountingFaults(DiskOperationKind.Read);
+        fixture.Memory.Faults = reads;
+
+        fixture.Open(recoveryPoint: 20);
+
+        Assert.Equal((1, 20L), (reads.Count, fixture.Log.LogEndOffset));
+    }
+
+    [Fact]
     public void Segments_roll_by_timestamps_and_by_wall_clock_time()
     {
         using var fixture = new LogFixture(new LogSettings { SegmentMs = 100 });
