@@ -27,6 +27,8 @@ internal sealed class InventoryFile
 {
     public const string Name = "segment-inventory";
 
+    private const int SumDigits = 8;
+
     private (long First, long End) _swapped;
     private long? _start;
 
@@ -67,22 +69,26 @@ internal sealed class InventoryFile
     public bool IsTorn { get; private set; }
 
     /// <summary>Everything below this offset was flushed.</summary>
-    public long FlushedEnd => Segments.Values.Select(static one => one.EndOffset).Append(Closed?.Active.EndOffset ?? 0).Max();
+    public long FlushedEnd =>
+        Math.Max(Closed?.Active.EndOffset ?? 0, Segments.Count == 0 ? 0 : Segments.Values.Max(static one => one.EndOffset));
 
     public static InventoryFile Read(IDisk disk, string folder, IReadOnlyList<DiskEntry> listing, string id)
     {
         var file = new InventoryFile { Scope = InventoryScope.Find(listing) };
         try
         {
-            string text = Encoding.ASCII.GetString(AtomicFile.Read(disk, $"{folder}/{file.Scope.FileName}") ?? []);
+            ReadOnlySpan<byte> text = AtomicFile.Read(disk, $"{folder}/{file.Scope.FileName}");
             file.IsTorn = text.Length > 0 && text[^1] != '\n';
-            foreach (string line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            uint sumOfId = Crc32C.Compute(Encoding.ASCII.GetBytes($"{id} "));
+            foreach (Range range in text.Split((byte)'\n'))
             {
-                bool isIntact = line.Split(' ', 2) is [var sum, var rest] && sum == SumOf(id, rest);
+                ReadOnlySpan<byte> line = text[range];
+                if (line.IsEmpty) continue;
+                bool isIntact = IsIntact(line, sumOfId);
                 file.HasIntactLines |= isIntact;
                 file.HasLostLines |= !isIntact;
                 if (!isIntact) file.Epochs.OnLostLine();
-                if (!isIntact || !file.TryAdd(line.Split(' '))) file.NeedlessLines++;
+                if (!isIntact || !file.TryAdd(line[(SumDigits + 1)..])) file.NeedlessLines++;
             }
         }
         catch (CheckpointFormatException)
@@ -149,11 +155,32 @@ internal sealed class InventoryFile
     private static string SumOf(string? id, string text) =>
         Crc32C.Compute(Encoding.ASCII.GetBytes($"{id} {text}")).ToString("x8", CultureInfo.InvariantCulture);
 
-    private bool TryAdd(string[] fields)
+    private static bool IsIntact(ReadOnlySpan<byte> line, uint sumOfId)
     {
-        long[] numbers = [.. fields.Skip(2).Select(static field => TextCheckpoint.TryNumber(field, out long number) ? number : -1)];
-        if (Array.Exists(numbers, static number => number is < 0 or > LogState.MaxOffset)) return false;
-        switch (fields[1], numbers)
+        if (line.IndexOf((byte)' ') != SumDigits) return false;
+        Span<byte> sum = stackalloc byte[SumDigits];
+        return Crc32C.Append(sumOfId, line[(SumDigits + 1)..]).TryFormat(sum, out _, "x8", CultureInfo.InvariantCulture)
+            && line.StartsWith(sum);
+    }
+
+    /// <summary>Makes no strings of the numbers, because a start may read a million lines.</summary>
+    private bool TryAdd(ReadOnlySpan<byte> fields)
+    {
+        long[] numbers = new long[fields.Count((byte)' ')];
+        for (int i = numbers.Length - 1; i >= 0; i--)
+        {
+            int space = fields.LastIndexOf((byte)' ');
+            bool isNumber = long.TryParse(fields[(space + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out numbers[i]);
+            if (!isNumber || numbers[i] > LogState.MaxOffset) return false;
+            fields = fields[..space];
+        }
+
+        return TryAdd(Encoding.ASCII.GetString(fields), numbers);
+    }
+
+    private bool TryAdd(string kind, long[] numbers)
+    {
+        switch (kind, numbers)
         {
             case ("segment", [var baseOffset, ..]) when !Scope.Has(baseOffset):
             case ("epoch", [_, var start, _]) when start >= Scope.EndOffset:
@@ -185,7 +212,7 @@ internal sealed class InventoryFile
                 ReplayFrom = offset;
                 return true;
             default:
-                return fields[1] == "topic";
+                return kind == "topic";
         }
     }
 }

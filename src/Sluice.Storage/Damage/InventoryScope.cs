@@ -29,8 +29,16 @@ internal readonly record struct InventoryScope(long FirstOffset, long EndOffset)
     }
 
     /// <summary>Returns that of the inventory in a folder. If a crash has left two, the whole one is newer.</summary>
-    public static InventoryScope Find(IReadOnlyList<DiskEntry> listing) =>
-        listing.Select(static entry => Of(entry.Name)).OfType<InventoryScope>().ToArray() is [var only] ? only : Whole;
+    public static InventoryScope Find(IReadOnlyList<DiskEntry> listing)
+    {
+        InventoryScope? found = null;
+        for (int i = 0; i < listing.Count; i++)
+        {
+            if (Of(listing[i].Name) is { } scope) found = found is null ? scope : Whole;
+        }
+
+        return found ?? Whole;
+    }
 
     public bool Has(long baseOffset) => baseOffset >= FirstOffset && baseOffset < EndOffset;
 }

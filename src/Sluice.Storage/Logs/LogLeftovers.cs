@@ -37,8 +37,9 @@ internal static class LogLeftovers
     private static List<string> WithSuffix(IReadOnlyList<DiskEntry> listing, string suffix)
     {
         var names = new List<string>();
-        foreach (DiskEntry entry in listing)
+        for (int i = 0; i < listing.Count; i++)
         {
+            DiskEntry entry = listing[i];
             if (!entry.IsDirectory && entry.Name.EndsWith(suffix, StringComparison.Ordinal)) names.Add(entry.Name);
         }
 
