@@ -36,7 +36,12 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
 
     /// <summary>True if nothing was flushed, so that a power cut may have taken the first log file and left later ones.</summary>
     private bool MayStartBeTorn => opening is { CleanShutdown: false, IsSameBoot: false, DistrustsGaps: true, IsAssignedElsewhere: false }
-        && !_file.HasLostLines && Math.Max(Math.Max(opening.RecoveryPoint, FlushedEnd), opening.CleanerOffset) <= DeletedTo;
+        && !_file.HasLostLines && Math.Max(Math.Max(opening.RecoveryPoint, FlushedEnd), opening.CleanerOffset) <= DeletedTo
+        && !WasStartLost;
+
+    /// <summary>True if an earlier start has found the first records missing. An empty log file may stand for them.</summary>
+    private bool WasStartLost => _file.Ranges is [{ IsCertain: true } first, ..] && first.FirstOffset <= DeletedTo
+        && first.EndOffset > DeletedTo;
 
     /// <summary>The active segment at the end of the last run, if that has closed the log.</summary>
     private (ListedSegment Active, uint EpochSum)? Closed =>
@@ -172,6 +177,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
         foreach (DiskEntry entry in asLeft)
         {
             if (!SegmentFiles.TryParseOffset(entry.Name, out long offset)) continue;
+            if (entry.Length == 0 && WasStartLost && offset < _file.Ranges[0].EndOffset) continue;
             if (entry.Name.AsSpan(entry.Name.IndexOf('.')) is SegmentFiles.Log or SegmentFiles.Log + SegmentFiles.Swap)
                 first = Math.Min(first, offset);
         }

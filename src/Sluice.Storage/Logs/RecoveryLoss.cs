@@ -27,8 +27,8 @@ public readonly record struct RecoveryLoss(RecoveryLossKind Kind, long FirstOffs
                 "were committed, but the log ends before them, as after a power cut or with an older copy of its folder; new records get "
                 + "these offsets again, and groups that had read further miss them",
             RecoveryLossKind.Cut =>
-                "were committed, but the log ends before them although the machine has not stopped; they are copied again if the leader "
-                + "has them. Check the disk, and whether another program changes these files",
+                "were committed, but the log ends before them; they are copied again if the leader has them. Unless a power cut or an "
+                + "unclean election came just before, check the disk, and whether another program changes these files",
             _ => "are missing; their offsets are not used again",
         };
         return string.Create(CultureInfo.InvariantCulture, $"offsets {FirstOffset} to {EndOffset} (exclusive, {Bytes} bytes) {what}");

@@ -113,8 +113,10 @@ public sealed class UnflushedDamageTests
         AssertEqual(cluster);
     }
 
-    [Fact]
-    public void The_records_behind_a_lost_first_segment_stay_although_nothing_says_that_they_were_flushed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_records_behind_a_lost_first_segment_stay_through_two_starts_although_no_checkpoint_counts_them(bool endsWithPowerCut)
     {
         DamagedCluster cluster = WriteUnflushed(replicas: 2);
         cluster.Write(3);
@@ -124,6 +126,10 @@ public sealed class UnflushedDamageTests
         harmed.Disk.DeleteFile("/data/recovery-point-offset-checkpoint");
         DeleteSegment(harmed, 0);
 
+        cluster.Start(harmed);
+        if (endsWithPowerCut) harmed.Crash(CrashPolicies.KeepAll);
+        else harmed.Kill();
+        harmed.Disk.DeleteFile("/data/recovery-point-offset-checkpoint");
         cluster.Start(harmed);
 
         Assert.Equal((0, 8), (Replica(harmed).Log!.LogStartOffset, Replica(harmed).Log!.LogEndOffset));
