@@ -1,4 +1,5 @@
 using System.Text;
+using Sluice.Base;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
@@ -13,7 +14,7 @@ namespace Sluice.Storage.Damage;
 /// </summary>
 internal sealed class SegmentInventory(LogState state)
 {
-    private const int MaxNeedlessLines = 32;
+    private const int ToleratedLines = 32;
 
     private (ListedSegment Active, uint EpochSum)? _closed;
     private (DamagedRange[] Ranges, long? ReplayFrom) _savedDamage = ([], null);
@@ -54,7 +55,7 @@ internal sealed class SegmentInventory(LogState state)
             && state.Epochs.EpochAt(file.Epochs.EndOffset - 1) is var last && (last < 0 || last == file.Epochs.Entries[^1].Epoch);
         _epochsEnd = hasAllEpochs ? file.Epochs.EndOffset : 0;
         bool isUnfit = file.IsTorn || file.IsSwapping || (file.HasLostLines && file.HasIntactLines);
-        if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || isUnfit || file.NeedlessLines > MaxNeedlessLines)
+        if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || isUnfit || IsTooLong(file))
         {
             // Lines that are only appended are not flushed, so a power cut would leave the new file with less than the old one had.
             if (IsKept) ListFlushed();
@@ -205,6 +206,10 @@ internal sealed class SegmentInventory(LogState state)
 
         return !_mustRewrite;
     }
+
+    /// <summary>Each stop adds a line to all busy logs. With one limit for all, one start would rewrite and flush every file.</summary>
+    private bool IsTooLong(InventoryFile file) => file.NeedlessLines > ToleratedLines
+        && file.NeedlessLines > ToleratedLines + (Crc32C.Compute(Encoding.UTF8.GetBytes(state.Path)) % ToleratedLines);
 
     private static bool IsUnlisted(LogSegment segment) => segment is { Listed: null, HasWrongAborted: false, MustReachEnd: false };
 
