@@ -17,6 +17,8 @@ public static class Crc32C
     private const int WideStep = 256;
     private const int MediumStep = 128;
     private const int NarrowStep = 64;
+    private const int CacheLineBytes = 64;
+    private const int PageBytes = 4096;
 
     // To move 128 bits forward by D bits, multiply the low half by x^(D+31) and the high half by x^(D-33), modulo the polynomial.
     private static readonly Vector128<ulong> Fold2048 = FoldConstants(2048);
@@ -76,6 +78,7 @@ public static class Crc32C
         for (int i = 1; i < steps; i++)
         {
             int at = i * WideStep;
+            PrefetchNextPage(bytes, at, WideStep);
             a = Fold(a, by2048) ^ Load512(ref source, at);
             b = Fold(b, by2048) ^ Load512(ref source, at + 64);
             c = Fold(c, by2048) ^ Load512(ref source, at + 128);
@@ -101,6 +104,7 @@ public static class Crc32C
         for (int i = 1; i < steps; i++)
         {
             int at = i * MediumStep;
+            PrefetchNextPage(bytes, at, MediumStep);
             a = Fold(a, by1024) ^ Load256(ref source, at);
             b = Fold(b, by1024) ^ Load256(ref source, at + 32);
             c = Fold(c, by1024) ^ Load256(ref source, at + 64);
@@ -124,6 +128,7 @@ public static class Crc32C
         for (int i = 1; i < steps; i++)
         {
             int at = i * NarrowStep;
+            PrefetchNextPage(bytes, at, NarrowStep);
             a = Fold(a, by512) ^ Load128(ref source, at);
             b = Fold(b, by512) ^ Load128(ref source, at + 16);
             c = Fold(c, by512) ^ Load128(ref source, at + 32);
@@ -132,6 +137,16 @@ public static class Crc32C
         d ^= Fold(Fold(Fold(a, Fold128) ^ b, Fold128) ^ c, Fold128);
         bytes = bytes[(steps * NarrowStep)..];
         return BitOperations.Crc32C(BitOperations.Crc32C(0u, d.GetElement(0)), d.GetElement(1));
+    }
+
+    // Large batches have left the processor's cache when they are checked, and its own prefetching stops at the end of each page.
+    // A prefetch never faults, so the address needs no pinning.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static unsafe void PrefetchNextPage(ReadOnlySpan<byte> bytes, int at, int count)
+    {
+        if (at >= bytes.Length - PageBytes) return;
+        byte* next = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(bytes)) + at + PageBytes;
+        for (int i = 0; i < count; i += CacheLineBytes) Sse.Prefetch0(next + i);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
