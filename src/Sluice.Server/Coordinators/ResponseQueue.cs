@@ -24,14 +24,7 @@ internal sealed class ResponseQueue(Partition partition, PartitionLeader leaders
     {
         _appendedEnd = end;
         var waiter = new CommitWaiter(lane, this) { EndOffset = end, Leader = leadership, NeedsCommit = true };
-        if (partition.TryWait(waiter))
-        {
-            if (partition.FlushBeforeAck) services.RequestFlush(partition);
-        }
-        else if (waiter.Error is ErrorCode.None or ErrorCode.NotEnoughReplicasAfterAppend)
-        {
-            SendUpTo(end);
-        }
+        if (!partition.TryWait(waiter) && waiter.Error is ErrorCode.None or ErrorCode.NotEnoughReplicasAfterAppend) SendUpTo(end);
     }
 
     /// <summary>Adds the responses of a decision that wrote nothing.</summary>

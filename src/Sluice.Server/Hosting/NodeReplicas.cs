@@ -30,6 +30,7 @@ internal static class NodeReplicas
                 parts.Transactions.OnLeadershipChanged(partition);
                 parts.ShareStates.OnLeadershipChanged(partition);
             },
+            RequestFlush = parts.RequestFlush,
             Stalls = new StalledReads(seams.Log),
             RemoteReads = parts.Tiering?.Reads,
             OnDamageFound = partition => parts.Repairs.Add(partition),

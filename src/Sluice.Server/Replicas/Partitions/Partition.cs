@@ -174,6 +174,9 @@ internal sealed partial class Partition
             IsrProposal? proposal = BeginLeading(log, localId, assignment, roleChange, current.Now, wake);
             wake.PostAll();
             Propose(proposal);
+
+            // An append whose role has ended asks for no flush. Without one, its records would stay hidden until the next write.
+            if (FlushBeforeAck && log.RecoveryPoint < log.LogEndOffset) Services.RequestFlush?.Invoke(this);
             Services.OnLeadershipChanged?.Invoke(this);
         }, usesDisk: false), lane);
     }

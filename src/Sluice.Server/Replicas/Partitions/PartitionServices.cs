@@ -21,6 +21,9 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
     /// </summary>
     public Action<Partition>? OnLeadershipChanged { get; init; }
 
+    /// <summary>Has all that a partition has appended flushed. Called on any lane and without a lock.</summary>
+    public Action<Partition>? RequestFlush { get; init; }
+
     /// <summary>Learns of the reads that did not get their records.</summary>
     public StalledReads Stalls { get; init; } = new(NullLogger.Instance);
 

@@ -25,6 +25,19 @@ public sealed class LeadershipTests : IDisposable
     }
 
     [Fact]
+    public void A_new_leader_asks_for_the_flush_without_which_its_last_records_stay_hidden()
+    {
+        Append();
+        _fixture.Partition.Follow(leaderEpoch: 1, _wake);
+
+        _fixture.Lead(epoch: 2);
+
+        Assert.Equal((1, 0), (_fixture.FlushRequests, _fixture.Log.HighWatermark));
+        Flush();
+        Assert.Equal(1, _fixture.Log.HighWatermark);
+    }
+
+    [Fact]
     public void Waiting_appends_are_refused_when_the_leadership_ends()
     {
         Waiter waiter = Wait(endOffset: 1, Append());

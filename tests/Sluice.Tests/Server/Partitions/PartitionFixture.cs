@@ -31,6 +31,7 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
             LeaderThrottle = new ReplicationThrottle(samples: 11, windowSeconds: 1, _time),
             FollowerThrottle = new ReplicationThrottle(samples: 11, windowSeconds: 1, _time),
             OnLeadershipChanged = partition => LeaderEpochs.Add(partition.LeaderEpoch),
+            RequestFlush = _ => FlushRequests++,
         });
         Lead(epoch: 0);
     }
@@ -39,6 +40,8 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
 
     /// <summary>The leader epoch after each change of the leadership.</summary>
     public List<int> LeaderEpochs { get; } = [];
+
+    public int FlushRequests { get; private set; }
 
     public Lane Loop { get; }
 
