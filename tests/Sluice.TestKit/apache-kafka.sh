@@ -55,6 +55,6 @@ case $tool in
     flags="-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent" ;;
   *-perf-test | *-latency) flags=-XX:+UseG1GC ;;
 esac
-read -ra options <<<"${KAFKA_HEAP_OPTS:-$heap} $flags -Djava.awt.headless=true ${KAFKA_OPTS:-}"
+read -ra options <<<"${KAFKA_HEAP_OPTS:-$heap} $flags ${SLUICE_TEST_JAVA_OPTIONS:-} -Djava.awt.headless=true ${KAFKA_OPTS:-}"
 exec java "${options[@]}" "-Dlog4j2.configurationFile=${0%.sh}.properties" \
   -cp "${KAFKA_HOME:?must name the folder of Apache Kafka}/libs/*" "$main" "$@"
