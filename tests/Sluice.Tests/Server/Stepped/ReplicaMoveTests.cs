@@ -14,7 +14,7 @@ using Xunit;
 namespace Sluice.Tests.Server.Stepped;
 
 /// <summary>Moves replicas from one log directory to another (AlterReplicaLogDirs) while the node works.</summary>
-public sealed class ReplicaMoveTests : IDiskFaults
+public sealed partial class ReplicaMoveTests : IDiskFaults
 {
     private const string Topic = "t";
 
@@ -42,27 +42,6 @@ public sealed class ReplicaMoveTests : IDiskFaults
     private Partition Replica => _node.Node!.View.Topics.Find(Topic)![0]!;
 
     private string Place => Replica.Directory!.Path;
-
-    [Fact]
-    public void No_replica_is_moved_to_where_a_volume_was_mounted()
-    {
-        _node.Disk.DeleteFile("/b/meta.properties");
-
-        Assert.Equal(ErrorCode.KafkaStorageError, Move("/b"));
-
-        Assert.Empty(Folders("/b"));
-    }
-
-    [Fact]
-    public void New_replicas_avoid_an_empty_mount_point_but_not_a_directory_that_still_has_logs()
-    {
-        _node.Disk.DeleteFile("/a/meta.properties");
-        _node.Disk.DeleteFile("/b/meta.properties");
-
-        _client.CreateTopic("u", 5);
-
-        Assert.Equal((3, 0, 3), (Folders("/a").Count(), Folders("/b").Count(), Folders("/c").Count()));
-    }
 
     [Fact]
     public void A_replica_is_moved_while_clients_write_and_read()
