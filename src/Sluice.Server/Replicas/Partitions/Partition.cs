@@ -175,7 +175,7 @@ internal sealed partial class Partition
             wake.PostAll();
             Propose(proposal);
 
-            // An append whose role has ended asks for no flush. Without one, its records would stay hidden until the next write.
+            // If the role changed during an append, nobody has asked for its flush. Its records would stay hidden until the next write.
             if (FlushBeforeAck && log.RecoveryPoint < log.LogEndOffset) Services.RequestFlush?.Invoke(this);
             Services.OnLeadershipChanged?.Invoke(this);
         }, usesDisk: false), lane);

@@ -21,7 +21,7 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
     /// </summary>
     public Action<Partition>? OnLeadershipChanged { get; init; }
 
-    /// <summary>Has all that a partition has appended flushed. Called on any lane and without a lock.</summary>
+    /// <summary>Asks for a flush of the whole log of a partition. Called on any lane and without a lock.</summary>
     public Action<Partition>? RequestFlush { get; init; }
 
     /// <summary>Learns of the reads that did not get their records.</summary>
