@@ -173,15 +173,18 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     private long FindEndOfLostStart()
     {
         if (opening.CleanShutdown || !opening.HasOtherReplicas || !KnowsStart || MayStartBeTorn) return 0;
-        long first = long.MaxValue;
+        long first = long.MaxValue, firstWithBytes = long.MaxValue;
         foreach (DiskEntry entry in asLeft)
         {
             if (!SegmentFiles.TryParseOffset(entry.Name, out long offset)) continue;
             if (entry.Length == 0 && WasStartLost && offset < _file.Ranges[0].EndOffset) continue;
-            if (entry.Name.AsSpan(entry.Name.IndexOf('.')) is SegmentFiles.Log or SegmentFiles.Log + SegmentFiles.Swap)
-                first = Math.Min(first, offset);
+            if (entry.Name.AsSpan(entry.Name.IndexOf('.')) is not (SegmentFiles.Log or SegmentFiles.Log + SegmentFiles.Swap)) continue;
+            first = Math.Min(first, offset);
+            if (entry.Length > 0) firstWithBytes = Math.Min(firstWithBytes, offset);
         }
 
+        // The end of a process empties no file. So one that is empty was damaged, or stands for a lost one.
+        if (opening.IsSameBoot && firstWithBytes < long.MaxValue) first = firstWithBytes;
         return first > DeletedTo && first <= LogState.MaxOffset ? first : 0;
     }
 

@@ -1,5 +1,6 @@
 using Sluice.Stepped;
 using Sluice.Storage.Damage;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
 using Sluice.Tests.Storage.Logs;
@@ -119,12 +120,7 @@ public sealed class UnflushedDamageTests
     public void The_records_behind_a_lost_first_segment_stay_through_two_starts_although_no_checkpoint_counts_them(bool endsWithPowerCut)
     {
         DamagedCluster cluster = WriteUnflushed(replicas: 2);
-        cluster.Write(3);
-        Array.ForEach(cluster.Replicas, static one => one.Kill());
-        SteppedMember harmed = cluster.Replicas[0];
-        harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
-        harmed.Disk.DeleteFile("/data/recovery-point-offset-checkpoint");
-        DeleteSegment(harmed, 0);
+        SteppedMember harmed = KillAndLoseFirstSegment(cluster);
 
         cluster.Start(harmed);
         if (endsWithPowerCut) harmed.Crash(CrashPolicies.KeepAll);
@@ -133,6 +129,22 @@ public sealed class UnflushedDamageTests
         cluster.Start(harmed);
 
         Assert.Equal((0, 8), (Replica(harmed).Log!.LogStartOffset, Replica(harmed).Log!.LogEndOffset));
+        cluster.Start(cluster.Replicas[1]);
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void The_records_behind_a_lost_first_segment_stay_if_a_start_was_killed_after_making_its_empty_file()
+    {
+        DamagedCluster cluster = WriteUnflushed(replicas: 2);
+        SteppedMember harmed = KillAndLoseFirstSegment(cluster);
+        harmed.Disk.Open(PathOf(0), DiskOpenMode.CreateNew).Dispose();
+
+        cluster.Start(harmed);
+
+        Assert.Equal((0, 8), (Replica(harmed).Log!.LogStartOffset, Replica(harmed).Log!.LogEndOffset));
+        Assert.Equal([new DamagedRange(0, PerSegment, IsCertain: true)], Replica(harmed).Log!.Damage);
         cluster.Start(cluster.Replicas[1]);
         cluster.WaitUntilSound();
         AssertEqual(cluster);
@@ -153,6 +165,17 @@ public sealed class UnflushedDamageTests
         Assert.Equal(warnings, cluster.CountLines("were committed, but the log ends before them"));
         cluster.WaitUntilSound();
         AssertEqual(cluster);
+    }
+
+    private static SteppedMember KillAndLoseFirstSegment(DamagedCluster cluster)
+    {
+        cluster.Write(3);
+        Array.ForEach(cluster.Replicas, static one => one.Kill());
+        SteppedMember harmed = cluster.Replicas[0];
+        harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
+        harmed.Disk.DeleteFile("/data/recovery-point-offset-checkpoint");
+        DeleteSegment(harmed, 0);
+        return harmed;
     }
 
     private static DamagedCluster WriteUnflushed(short replicas)
