@@ -81,6 +81,7 @@ public sealed class LogClosing
     {
         long end = state.LogEndOffset, earlier = state.AsOpened?.EndOffset ?? end;
         bool isReused = earlier > state.Segments.Active.BaseOffset && earlier < end;
+        if (isReused && state.Producers.Entries.Count == 0 && ProducerSnapshots.TryRename(state, earlier, end, state.Producers)) return;
         ProducerSnapshots.Write(state, isReused ? earlier : end, state.Producers);
         if (isReused) ProducerSnapshots.Rename(state, earlier, end);
     }

@@ -93,6 +93,28 @@ public sealed class ManyLogsStopTests : IDiskFaults
         Assert.Equal(0, _node.Connect().Produce("t", 0, Batches.Idempotent(7, 0, 0, "a")).BaseOffset); // a duplicate
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_snapshot_of_a_log_without_idempotent_producers_is_only_renamed_unless_it_is_damaged(bool isDamaged)
+    {
+        string folder = $"{_node.Settings.Disk.LogDirs[0]}/t-0";
+        _node.Connect().CreateTopic("t", 1);
+        _node.Connect().Produce("t", 0, Batches.Of("a"));
+        _node.Stop();
+        byte[] empty = AtomicFile.Read(_node.Disk, $"{folder}/{1:D20}.snapshot")!;
+        _node.Start();
+        _node.Connect().Produce("t", 0, Batches.Of("b"));
+        if (isDamaged) _node.Disk.FlipBit($"{folder}/{1:D20}.snapshot", position: 3, bit: 0);
+
+        Stop();
+
+        IEnumerable<DiskOperation> writes = OfTopic.Where(static one => one.Kind == DiskOperationKind.Write);
+        Assert.Equal(isDamaged, writes.Any(static one => one.Path.EndsWith(".snapshot", StringComparison.Ordinal)));
+        _node.Crash(CrashPolicies.LoseUnsynced);
+        Assert.Equal(empty, AtomicFile.Read(_node.Disk, $"{folder}/{2:D20}.snapshot"));
+    }
+
     [Fact]
     public void A_segment_that_is_lost_after_a_stop_that_wrote_nothing_is_found_missing()
     {
