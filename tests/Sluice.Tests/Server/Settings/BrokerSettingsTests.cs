@@ -35,6 +35,12 @@ public sealed class BrokerSettingsTests
     }
 
     [Theory]
+    [InlineData(1 << 20, 1 << 20)]
+    [InlineData(65536, -1)]
+    public void Followers_get_their_own_receive_buffer_but_the_system_tunes_it_in_place_of_Kafkas_default(int given, int used) =>
+        Assert.Equal(used, Read($"replica.socket.receive.buffer.bytes={given}").Replication.ReceiveBufferBytes);
+
+    [Theory]
     [InlineData("num.io.threads=0", "Invalid value 0 for configuration num.io.threads: Value must be at least 1")]
     [InlineData("auto.create.topics.enable=yes", "Expected value to be either true or false")]
     [InlineData("log.retention.ms=1.5", "Invalid value 1.5 for configuration log.retention.ms: Not a number of type LONG")]
