@@ -352,6 +352,18 @@ public sealed class PartitionLogTests
     }
 
     [Fact]
+    public void Large_writes_reserve_no_disk_space_ahead()
+    {
+        using var fixture = new LogFixture();
+        var allocations = new CountingFaults(DiskOperationKind.Allocate);
+        fixture.Memory.Faults = allocations;
+        for (int i = 0; i < 3; i++) fixture.AppendOk(new Batch { ValueSize = 300_000 });
+        Assert.Equal(0, allocations.Count);
+        fixture.AppendOk(new Batch());
+        Assert.Equal(1, allocations.Count);
+    }
+
+    [Fact]
     public void Small_segments_do_not_end_early_if_there_are_too_many()
     {
         using var fixture = new LogFixture(
