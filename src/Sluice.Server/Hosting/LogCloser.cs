@@ -7,7 +7,7 @@ namespace Sluice.Server.Hosting;
 
 /// <summary>
 /// Closes all logs when the node stops. All take a step of <see cref="LogClosing"/> before any takes the next, so that a directory with
-/// many needs only two flushes. Otherwise each log needs some, and a file system can write those of several lanes together. If a log cannot
+/// many needs only few flushes. Otherwise each log needs some, and a file system can write those of several lanes together. If a log cannot
 /// be closed, its directory goes offline.
 /// </summary>
 /// <param name="scheduler">Creates the lanes.</param>
@@ -17,11 +17,13 @@ namespace Sluice.Server.Hosting;
 internal sealed class LogCloser(
     IScheduler scheduler, IReadOnlyList<PartitionLog> logs, Lane caller, Action<IReadOnlyList<PartitionLog>> onClosed)
 {
-    private const int MaxLanes = 16;
+    private const int MaxLanes = 32;
     private const int LogsPerLane = 50;
 
     private readonly LogClosing?[] _closings = new LogClosing?[logs.Count]; // null if a log has no further step
     private readonly LogDirectory[] _directories = [.. logs.Select(static log => log.Directory).Distinct()];
+    private readonly int _logsPerEarlyFlush = Math.Max(1_000, logs.Count / 8);
+    private int _writtenLogs;
     private bool[] _isFlushed = [];
     private Lane[] _lanes = [];
     private bool _hasFinished;
@@ -39,6 +41,10 @@ internal sealed class LogCloser(
     {
         if (!directory.Space.HasRoomToClose()) directory.IsLeftUnclean = true;
         _closings[index] = logs[index].BeginClose(clean: !directory.IsLeftUnclean);
+
+        // The disk works while the other lanes go on, so that little is left for the flush that counts.
+        if (_closings[index] is not null && Interlocked.Increment(ref _writtenLogs) % _logsPerEarlyFlush == 0)
+            directory.TryFlushAll(_logsPerEarlyFlush);
     }
 
     private void Rename(int index, LogDirectory directory) => _closings[index]?.Rename(IsFlushed(directory));

@@ -15,7 +15,7 @@ internal sealed class LinuxLock(LinuxFile file) : IVolume, IDisposable
     public bool TryFlush(int folders)
     {
         if (folders < MinFolders || _hasFailed) return false;
-        _hasFailed = !VolumeCalls.TrySync(file.Descriptor);
+        if (!VolumeCalls.TrySync(file.Descriptor)) _hasFailed = true; // another lane may flush at the same time
         return !_hasFailed;
     }
 

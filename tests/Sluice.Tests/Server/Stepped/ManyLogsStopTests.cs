@@ -19,17 +19,19 @@ public sealed class ManyLogsStopTests : IDiskFaults
 
     private IEnumerable<DiskOperation> OfTopic => _operations.Where(static one => one.Path.Contains("/t-", StringComparison.Ordinal));
 
-    [Fact]
-    public void Many_logs_share_two_flushes_and_lose_nothing_in_a_power_cut_afterwards()
+    [Theory]
+    [InlineData(120, 2)]
+    [InlineData(1_100, 3)]
+    public void Many_logs_share_few_flushes_and_lose_nothing_in_a_power_cut_afterwards(int partitions, int flushes)
     {
-        Fill(partitions: 120);
+        Fill(partitions);
 
         Stop();
 
         Assert.DoesNotContain(OfTopic, IsFlush);
-        Assert.Equal(2, _operations.Count(IsSharedFlush));
+        Assert.Equal(flushes, _operations.Count(IsSharedFlush));
         _node.Crash(CrashPolicies.LoseUnsynced);
-        StartAndRead(partitions: 120, "a");
+        StartAndRead(partitions, "a");
     }
 
     [Fact]
