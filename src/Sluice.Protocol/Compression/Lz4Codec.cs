@@ -99,7 +99,7 @@ internal static class Lz4Codec
             int size = (int)(sizeField & ~UncompressedFlag);
             int checksumSize = header.HasBlockChecksums ? sizeof(uint) : 0;
             // Some readers take an empty block without compression for the end of the frame, others continue.
-            if (size == 0 || size > header.MaxBlockSize || size > source.Length - checksumSize) return CodecStatus.Malformed;
+            if ((isStrict && size == 0) || size > header.MaxBlockSize || size > source.Length - checksumSize) return CodecStatus.Malformed;
             ReadOnlySpan<byte> block = source[..size];
             source = source[size..];
             if (header.HasBlockChecksums && !TryMatchChecksum(ref source, block)) return CodecStatus.Malformed;

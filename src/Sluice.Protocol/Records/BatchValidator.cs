@@ -11,6 +11,8 @@ public static class BatchValidator
     public const string MissingKey = "A record of a compacted topic needs a key.";
 
     private const int MaxRecordErrors = 1000;
+    private const string NotForJava = "The batch is compressed in a way that Java consumers cannot read.";
+    private const string Lz4NotForJava = NotForJava + " LZ4 needs a single frame, whose blocks are independent and not empty.";
     private const string TooLargeWhenDecompressed = "The batch is too large when decompressed.";
 
     /// <summary>
@@ -43,7 +45,7 @@ public static class BatchValidator
                     return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch cannot be decompressed.");
             }
             if (!Codecs.IsReadableByJava(header.Codec, payload))
-                return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch is compressed in a way that Java consumers cannot read.");
+                return BatchVerdict.Refuse(ErrorCode.CorruptMessage, header.Codec == CompressionType.Lz4 ? Lz4NotForJava : NotForJava);
             payload = scratch.Written;
             if (HasRecordAbove(rules.MaxDecompressedRecordBytes, payload))
                 return BatchVerdict.Refuse(ErrorCode.InvalidRecord, "A record is larger than the topic's max.decompressed.message.bytes.");

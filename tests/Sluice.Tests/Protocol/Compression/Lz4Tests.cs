@@ -61,6 +61,16 @@ public class Lz4Tests
         Assert.Equal(CodecStatus.Malformed, Decompress(Frame(0x60, [], [])).Status);
 
     [Fact]
+    public void An_empty_block_that_another_broker_has_accepted_is_skipped()
+    {
+        byte[] frame = [.. Frame(0x60, [], "abc"u8.ToArray())[..^4], 0, 0, 0, 0x80, 0, 0, 0, 0];
+        using var output = new BoundedBuffer(100);
+
+        Assert.Equal(CodecStatus.Ok, Codecs.DecompressAccepted(CompressionType.Lz4, frame, output));
+        Assert.Equal("abc"u8, output.Written);
+    }
+
+    [Fact]
     public void Checksums_and_the_content_size_are_checked()
     {
         byte[] size = new byte[8];
