@@ -32,11 +32,15 @@ internal sealed partial class FetchOperation
             mayWait: Parameters.MaxWaitMs > 0 && Context.Loop.Lane.Now < Context.ReceivedAt.PlusMs(Parameters.MaxWaitMs));
     }
 
-    /// <summary>Returns false, and notes the obstacle, if what a partition lacks will not be loaded.</summary>
-    public bool MayLoad(ref FetchPartition target, bool isFirst)
+    /// <summary>
+    /// Returns false, and notes the obstacle, if what a partition lacks will not be loaded. If the partitions before it need all files that
+    /// may be open, its load would only close one of theirs.
+    /// </summary>
+    public bool MayLoad(ref FetchPartition target, bool isFirst, int filesBefore)
     {
+        int mostLoads = isFirst ? ColdBytes.MaxLoads : filesBefore < target.Cold!.Directory.Files.Limit ? MaxColdReads : 0;
         if (target.Loaded is { WasRefused: true }) target.Obstacle = ReadObstacle.Descriptors;
-        else if (_coldReadCount >= (isFirst ? ColdBytes.MaxLoads : MaxColdReads)) target.Obstacle = ReadObstacle.Loads;
+        else if (_coldReadCount >= mostLoads) target.Obstacle = ReadObstacle.Loads;
         else return true;
         target.Cold = null;
         return false;

@@ -18,6 +18,7 @@ internal static class FetchReader
     public static FetchProgress Read(FetchOperation fetch)
     {
         long bytes = 0;
+        int files = 0;
         bool isCold = false;
         bool needsStore = false;
         bool isBlocked = false;
@@ -45,10 +46,12 @@ internal static class FetchReader
             target = read.Target;
             if (error != ErrorCode.None) target.Fail(error);
             mustRespond |= HasNews(target, parameters) || read.HasMoreSegments;
-            if (target.Cold is not null) isBlocked |= !fetch.MayLoad(ref target, isFirst: bytes == 0 && !isCold);
+            if (target.Cold is not null) isBlocked |= !fetch.MayLoad(ref target, isFirst: bytes == 0 && !isCold, files);
             isCold |= target.Cold is not null;
             needsStore |= target.RemoteOffset is not null;
-            bytes += target.Records?.Length ?? target.Cold?.Length ?? 0;
+            if ((target.Records?.Length ?? target.Cold?.Length) is not { } length) continue;
+            bytes += length;
+            files++;
         }
         return new FetchProgress(bytes, mustRespond || !canWait, isCold, needsStore, isBlocked);
     }

@@ -1,5 +1,7 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Storage.Disks.Memory;
+using Sluice.Tests.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped;
@@ -57,6 +59,23 @@ public sealed class DeliveryTests
             Assert.All(results, static result => Assert.Equal(0, result.ErrorCode));
         }
         Assert.InRange(node.Node!.View.Topics.Find("t")![0]!.Directory!.Files.OpenCount, 0, 3);
+    }
+
+    [Fact]
+    public void A_fetch_loads_only_as_many_partitions_as_files_may_be_open()
+    {
+        const int partitions = 200, files = 10;
+        SteppedNode node = StartCold(new SteppedOptions { LogFiles = files }, partitions, Batches.Of("a"), batches: 1);
+        SteppedClient consumer = node.Connect();
+        var opens = new CountingFaults(DiskOperationKind.Open);
+        node.Disk.Faults = opens;
+
+        FetchRequest all = SteppedRequests.FetchOf("t", [.. Enumerable.Range(0, partitions).Select(static i => (i, 0L))]);
+        List<FetchResponsePartition> results = consumer.Fetch(all).Responses[0].Partitions;
+
+        Assert.InRange(opens.Count, files, 3 * files);
+        Assert.All(results[..files], static result => Assert.Single(Batches.Read(result.Records)));
+        Assert.All(results, static result => Assert.Equal(0, result.ErrorCode));
     }
 
     [Fact]
