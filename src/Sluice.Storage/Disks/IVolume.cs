@@ -6,6 +6,12 @@ namespace Sluice.Storage.Disks;
 /// </summary>
 internal interface IVolume
 {
+    /// <summary>
+    /// True if large writes should reserve no space ahead. On ext4, that waits behind all that the disk is writing back. But without it,
+    /// XFS reserves as much again as a file has, and a disk looks full when it is half empty.
+    /// </summary>
+    bool IsSlowToAllocate { get; }
+
     /// <summary>Returns false if a link or a mount leads to another file system.</summary>
     bool Holds(in DiskEntry entry);
 

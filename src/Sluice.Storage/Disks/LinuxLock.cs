@@ -10,6 +10,8 @@ internal sealed class LinuxLock(LinuxFile file) : IVolume, IDisposable
     private readonly UInt128? _device = PathCalls.Stat(file.Descriptor, out FileStat stat) == Errno.None ? stat.FileId >> 64 : null;
     private volatile bool _hasFailed; // the system reports an error only once
 
+    public bool IsSlowToAllocate { get; } = VolumeCalls.IsExt4(file.Descriptor);
+
     public bool Holds(in DiskEntry entry) => _device is not null && entry.FileId >> 64 == _device;
 
     public bool TryFlush(int folders)

@@ -237,6 +237,9 @@ public sealed partial class LogDirectory : IDisposable
     /// <inheritdoc cref="IVolume.TryFlush"/>
     public bool TryFlushAll(int folders) => !IsOffline && _lock is IVolume volume && volume.TryFlush(folders);
 
+    /// <inheritdoc cref="IVolume.IsSlowToAllocate"/>
+    internal bool IsSlowToAllocate => _lock is IVolume { IsSlowToAllocate: true };
+
     /// <inheritdoc cref="IVolume.TryExchange"/>
     internal bool TryExchange(string one, string other) => _lock is IVolume volume && volume.TryExchange(one, other);
 

@@ -14,10 +14,7 @@ internal sealed class SpareSpace
     private const int AllocateFrom = 64 << 10;
     private const int FirstStep = 256 << 10;
     private const int LastStep = 16 << 20;
-
-    /// <summary>Such writes gain nothing, and would soon wait: an allocation queues behind all that the disk is writing back.</summary>
     private const int LargeWrite = 256 << 10;
-
     private long _end;
     private long _nextStep = FirstStep;
     private bool _mayBeMore;
@@ -37,7 +34,7 @@ internal sealed class SpareSpace
     /// </summary>
     public void Reach(IDiskFile file, LogDirectory directory, int size, long end, int segmentBytes)
     {
-        if (end <= _end || end <= AllocateFrom || end - size >= LargeWrite) return;
+        if (end <= _end || end <= AllocateFrom || (end - size >= LargeWrite && directory.IsSlowToAllocate)) return;
         long from = Math.Max(_end, size);
         long to = Math.Min(Math.Max(end, from + _nextStep), Math.Max(end, segmentBytes));
         Check.That(to >= end);

@@ -60,6 +60,9 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     /// <summary>The number of the last change. The next one has the number behind it.</summary>
     public long LastSequence => Interlocked.Read(ref _sequence);
 
+    /// <inheritdoc cref="IVolume.IsSlowToAllocate"/>
+    internal bool IsSlowToAllocate { get; set; }
+
     internal Lock Gate { get; } = new();
 
     internal long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -474,6 +477,8 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
 
     private sealed class Held(MemoryDisk disk, MemoryNode node, string path, int boot) : IVolume, IDisposable
     {
+        public bool IsSlowToAllocate => disk.IsSlowToAllocate;
+
         public bool Holds(in DiskEntry entry) => true;
 
         public bool TryFlush(int folders)

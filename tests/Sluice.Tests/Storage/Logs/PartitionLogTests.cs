@@ -351,16 +351,17 @@ public sealed class PartitionLogTests
         Assert.Equal(1, cuts.Count);
     }
 
-    [Fact]
-    public void Large_writes_reserve_no_disk_space_ahead()
+    [Theory]
+    [InlineData(300_000, true, false)]
+    [InlineData(300_000, false, true)]
+    [InlineData(100_000, true, true)]
+    public void Writes_reserve_disk_space_ahead_unless_they_are_large_and_that_is_slow(int bytes, bool isSlow, bool reserves)
     {
         using var fixture = new LogFixture();
         var allocations = new CountingFaults(DiskOperationKind.Allocate);
-        fixture.Memory.Faults = allocations;
-        for (int i = 0; i < 3; i++) fixture.AppendOk(new Batch { ValueSize = 300_000 });
-        Assert.Equal(0, allocations.Count);
-        fixture.AppendOk(new Batch());
-        Assert.Equal(1, allocations.Count);
+        (fixture.Memory.Faults, fixture.Memory.IsSlowToAllocate) = (allocations, isSlow);
+        for (int i = 0; i < 3; i++) fixture.AppendOk(new Batch { ValueSize = bytes });
+        Assert.Equal(reserves, allocations.Count > 0);
     }
 
     [Fact]
