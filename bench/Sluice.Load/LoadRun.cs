@@ -39,6 +39,7 @@ internal sealed class LoadRun(Options options) : IDisposable
             {
                 List<ServerRuns> results = comparison.Run(cell, source => StartIfMissing(source, cell), place);
                 if (results.Count > 0) table.Write(cell, results);
+                else Progress.Say($"{cell.Name} is skipped, because it is for none of these servers");
                 isWell &= results.TrueForAll(runs => runs.Failure is null);
             }
             StopAll();

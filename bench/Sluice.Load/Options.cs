@@ -10,7 +10,8 @@ internal sealed class Options
     public const string Usage =
         """
         Sluice.Load [SERVER…] [CELL…] [options]
-          SERVER  kafka | sluice | floor            the peers' Apache Kafka; Sluice and the floor, published from this repository
+          SERVER  kafka | sluice | floor            Apache Kafka in KAFKA_HOME; Sluice and the floor, published from this repository
+                  sluice-readytorun                 Sluice without native code
                   NAME=DIR | NAME=HOST:PORT:PID     a program's directory, or a running server; kafka… and floor… say the kind, all else is
                                                     Sluice. The first one is what ratios refer to. Default: kafka sluice floor
           CELL    names, or beginnings of names (produce, fetch-), or headline for those of the chart; default: all
@@ -65,12 +66,13 @@ internal sealed class Options
         if (servers.Count == 0) servers = ["kafka", "sluice", "floor"];
         if (options.Chart is not null && !servers.Exists(server => ServerSource.KindOf(server) == ServerKind.Kafka))
             throw new ArgumentException("--chart compares with Apache Kafka, so name the server kafka too");
+        options.RequireKnown([.. servers.Select(server => server.Split('=')[0])]);
+        RequireFolder("--chart", options.Chart);
+        RequireFolder("--tsv", options.Tsv);
         options.Servers.AddRange(servers.Select(server => HasPlace(server) ? ServerSource.Parse(server) : Programs.Default(server)));
         if (options.Cells.Count == 0) options.Cells.AddRange(Matrix.All);
         if (options.Servers.Select(server => server.Name).Distinct().Count() < options.Servers.Count)
             throw new ArgumentException("two servers of one name");
-        if (options._ownWarmSeconds.Keys.Except(options.Servers.Select(server => server.Name)).FirstOrDefault() is { } unknown)
-            throw new ArgumentException($"--warm: no server {unknown}");
         return options;
     }
 
@@ -81,6 +83,19 @@ internal sealed class Options
     public double WarmSecondsFor(ServerSource server) => _ownWarmSeconds.GetValueOrDefault(server.Name, _warmSeconds);
 
     private static bool HasPlace(string server) => server.Contains('=', StringComparison.Ordinal);
+
+    private static void RequireFolder(string option, string? file)
+    {
+        if (file is not null && (System.IO.Directory.Exists(file) || !Path.Exists(Path.GetDirectoryName(Path.GetFullPath(file)))))
+            throw new ArgumentException($"{option} {file}: name a file in a folder that exists");
+    }
+
+    private void RequireKnown(string[] servers)
+    {
+        if (_ownWarmSeconds.Keys.Except(servers).FirstOrDefault() is { } warmed) throw new ArgumentException($"--warm: no server {warmed}");
+        if (_settings.Select(set => set.Name).OfType<string>().Except(servers).FirstOrDefault() is { } changed)
+            throw new ArgumentException($"--set: no server {changed}");
+    }
 
     private void Set(string name, Queue<string> words)
     {
@@ -109,7 +124,8 @@ internal sealed class Options
     private void SetWarmSeconds(string text)
     {
         int colon = text.LastIndexOf(':');
-        double seconds = double.Parse(text[(colon + 1)..], CultureInfo.InvariantCulture);
+        if (!double.TryParse(text[(colon + 1)..], CultureInfo.InvariantCulture, out double seconds))
+            throw new ArgumentException($"--warm {text}: SECONDS or NAME:SECONDS");
         if (colon < 0) _warmSeconds = seconds;
         else _ownWarmSeconds[text[..colon]] = seconds;
     }
@@ -126,7 +142,8 @@ internal sealed class Options
     {
         Cell[] exact = [.. Matrix.All.Where(cell => cell.Name == name || (name == "headline" && cell.Title is not null))];
         Cell[] found = exact.Length > 0 ? exact : [.. Matrix.All.Where(cell => cell.Name.StartsWith(name, StringComparison.Ordinal))];
-        if (found.Length == 0) throw new ArgumentException($"no cell {name}: {string.Join(' ', Matrix.All.Select(cell => cell.Name))}");
+        if (found.Length == 0)
+            throw new ArgumentException($"no server or cell {name}. The cells: {string.Join(' ', Matrix.All.Select(cell => cell.Name))}");
         Cells.AddRange(found.Except(Cells));
     }
 }

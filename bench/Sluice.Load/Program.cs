@@ -26,7 +26,7 @@ try
     using var run = new LoadRun(options);
     return run.Run() ? 0 : 1;
 }
-catch (Exception failure) when (failure is ArgumentException or FormatException or DirectoryNotFoundException or FileNotFoundException)
+catch (Exception failure) when (failure is ArgumentException or FormatException or IOException or UnauthorizedAccessException)
 {
     Console.Error.WriteLine(failure.Message);
     Console.Error.WriteLine(Options.Usage);

@@ -17,7 +17,7 @@ internal static class Programs
     };
 
     private static string FindKafka() =>
-        ApacheKafka.Missing is { } reason ? throw new DirectoryNotFoundException($"{reason} Or say kafka=DIR.") : ApacheKafka.Home!;
+        ApacheKafka.Missing is { } reason ? throw new DirectoryNotFoundException(reason) : ApacheKafka.Home!;
 
     private static string Published(string name, string project)
     {
@@ -29,6 +29,7 @@ internal static class Programs
         using Process publish = Process.Start(info)!;
         string said = publish.StandardOutput.ReadToEnd();
         publish.WaitForExit();
+        if (publish.ExitCode == 0) Console.Error.Write(said); // a warning may say that the program has a slower codec
         return publish.ExitCode == 0 ? target : throw new InvalidOperationException($"{project} could not be published:\n{said}");
     }
 
