@@ -38,7 +38,9 @@ internal sealed partial class FetchOperation
     /// </summary>
     public bool MayLoad(ref FetchPartition target, bool isFirst, int filesBefore)
     {
-        int mostLoads = isFirst ? ColdBytes.MaxLoads : filesBefore < target.Cold!.Directory.Files.Limit ? MaxColdReads : 0;
+        bool getsTurn = Parameters.IsConsumer || Session is not null; // without a session, a follower keeps its order
+        int mostLoads = isFirst ? ColdBytes.MaxLoads : MaxColdReads;
+        if (getsTurn && filesBefore >= target.Cold!.Directory.Files.Limit) mostLoads = 0;
         if (target.Loaded is { WasRefused: true }) target.Obstacle = ReadObstacle.Descriptors;
         else if (_coldReadCount >= mostLoads) target.Obstacle = ReadObstacle.Loads;
         else return true;
