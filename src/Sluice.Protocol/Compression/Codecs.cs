@@ -21,8 +21,8 @@ public static class Codecs
     };
 
     /// <summary>
-    /// Decompresses what a broker has accepted. An LZ4 match without a distance is not refused, because other brokers store it and liblz4
-    /// reads it.
+    /// Decompresses what a broker has accepted. In LZ4, empty blocks and matches without a distance are not refused, because other brokers
+    /// store them and liblz4 reads them.
     /// </summary>
     public static CodecStatus DecompressAccepted(CompressionType codec, ReadOnlySpan<byte> source, BoundedBuffer into) =>
         codec == CompressionType.Lz4 ? Lz4Codec.Decompress(source, into, isStrict: false) : Decompress(codec, source, into);

@@ -52,7 +52,7 @@ public readonly ref struct RecordBatchView
         }
         ArgumentNullException.ThrowIfNull(scratch);
         scratch.Clear();
-        CodecStatus status = Codecs.Decompress(header.Codec, Payload, scratch);
+        CodecStatus status = Codecs.DecompressAccepted(header.Codec, Payload, scratch);
         if (status == CodecStatus.Ok) reader = new RecordReader(in header, scratch.Written);
         return status;
     }

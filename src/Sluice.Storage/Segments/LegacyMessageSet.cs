@@ -17,7 +17,7 @@ internal static class LegacyMessageSet
         foundMs = outer.TimestampMs;
         if (outer.Codec == CompressionType.None) return foundOffset >= fromOffset && foundMs >= timestampMs;
         if (!outer.TryReadContent(out _, out _, out var compressed, out _)
-            || Codecs.Decompress(outer.Codec, compressed, scratch) != CodecStatus.Ok)
+            || Codecs.DecompressAccepted(outer.Codec, compressed, scratch) != CodecStatus.Ok)
         {
             foundOffset = fromOffset;
             return true;

@@ -29,7 +29,7 @@ internal sealed class LegacyConverter(List<(RecordBatchHeader Header, Memory<byt
         }
         using var plain = new BoundedBuffer(BatchRules.MaxDecompressedBytes);
         if (outer is { Magic: 0, Codec: CompressionType.Lz4 } && value.Length > Lz4ChecksumAt) value = RepairLz4(value.ToArray());
-        if (Codecs.Decompress(outer.Codec, value, plain) != CodecStatus.Ok) throw FetchedBatches.Damaged(from);
+        if (Codecs.DecompressAccepted(outer.Codec, value, plain) != CodecStatus.Ok) throw FetchedBatches.Damaged(from);
         long shift = outer.Magic == 0 ? 0 : outer.Offset - LegacyMessage.FindLastOffset(plain.Written);
         ReadOnlySpan<byte> rest = plain.Written;
         while (LegacyMessage.TryTake(ref rest, out LegacyMessage inner))

@@ -116,7 +116,7 @@ internal sealed class SegmentFile(string path) : IDisposable
             return;
         }
         _scratch.Clear();
-        CheckCodec(batch, Codecs.Decompress(outer.Codec, wrapper.Value, _scratch));
+        CheckCodec(batch, Codecs.DecompressAccepted(outer.Codec, wrapper.Value, _scratch));
         ReadOnlySpan<byte> rest = _scratch.Written;
         long baseOffset = outer.Magic == 0 ? 0 : outer.Offset - LegacyMessage.FindLastOffset(rest);
         while (LegacyMessage.TryTake(ref rest, out LegacyMessage inner))

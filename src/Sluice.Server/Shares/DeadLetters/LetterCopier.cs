@@ -57,7 +57,7 @@ internal sealed class LetterCopier(LetterBatch letters, BoundedBuffer scratch)
         if (!outer.ChecksumIsValid || !outer.TryReadContent(out _, out _, out ReadOnlySpan<byte> packed, out _)) return false;
         scratch.Clear();
         if (outer.Codec == CompressionType.None) CopyMessage(outer, outer.Offset, outer.Codec);
-        else if (Codecs.Decompress(outer.Codec, packed, scratch) == CodecStatus.Ok)
+        else if (Codecs.DecompressAccepted(outer.Codec, packed, scratch) == CodecStatus.Ok)
         {
             long shift = outer.Offset - LegacyMessage.FindLastOffset(scratch.Written);
             for (ReadOnlySpan<byte> rest = scratch.Written; LegacyMessage.TryTake(ref rest, out LegacyMessage inner);)
