@@ -144,6 +144,19 @@ public class BatchValidatorTests
             Validate(Batches.Changed(Batches.Simple(3, codec), b => b.AsSpan(RecordBatchHeader.Size).Fill(0xEE))).Error);
 
     [Fact]
+    public void A_batch_with_an_empty_lz4_block_is_refused_but_can_be_read_if_it_is_stored_already()
+    {
+        byte[] plain = Batches.Simple(3, CompressionType.Lz4);
+        byte[] batch = WithPayload(plain, [.. plain[RecordBatchHeader.Size..^4], 0, 0, 0, 0x80, 0, 0, 0, 0]);
+        using var scratch = new BoundedBuffer(1 << 20);
+
+        Assert.Equal(ErrorCode.CorruptMessage, Validate(batch).Error);
+        Assert.True(RecordBatchView.TryRead(batch, out RecordBatchView stored));
+        Assert.Equal(CodecStatus.Ok, stored.OpenRecords(scratch, out RecordReader records));
+        Assert.True(records.Read() && records.Read() && records.Read());
+    }
+
+    [Fact]
     public void Lz4_that_java_cannot_read_is_corrupt()
     {
         byte[] batch = Batches.Simple(3, CompressionType.Lz4);
