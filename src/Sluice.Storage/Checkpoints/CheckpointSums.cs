@@ -22,8 +22,7 @@ internal sealed class CheckpointSums(IDisk disk, string checkpoint, Func<string?
     public bool Allow(ReadOnlySpan<byte> content)
     {
         if (content.IsEmpty || inventoryId() is not { } id || !(disk.Find(Path)?.Length < 100)) return true;
-        string line = Encoding.ASCII.GetString(AtomicFile.Read(disk, Path) ?? []);
-        return line.Split(' ', 2) is not [var own, var sums] || own != Text(SumOf(id, sums))
+        return ParseOrCorrect(AtomicFile.Read(disk, Path) ?? [], id) is not { } sums
             || sums.Contains(Text(Crc32C.Compute(content)), StringComparison.Ordinal);
     }
 
@@ -46,6 +45,26 @@ internal sealed class CheckpointSums(IDisk disk, string checkpoint, Func<string?
         AtomicFile.Write(disk, checkpoint, content, stage);
         _written = sum;
     }
+
+    /// <summary>
+    /// A damaged line looks like one with another id, and would allow anything. But in so few bytes, their own checksum shows which single
+    /// bit has changed.
+    /// </summary>
+    private static string? ParseOrCorrect(byte[] line, string id)
+    {
+        string? sums = Parse(line, id);
+        for (int bit = 0; sums is null && bit < 8 * line.Length; bit++)
+        {
+            byte[] corrected = [.. line];
+            corrected[bit / 8] ^= (byte)(1 << (bit % 8));
+            sums = Parse(corrected, id);
+        }
+
+        return sums;
+    }
+
+    private static string? Parse(byte[] line, string id) =>
+        Encoding.ASCII.GetString(line).Split(' ', 2) is [var own, var sums] && own == Text(SumOf(id, sums)) ? sums : null;
 
     private static uint SumOf(string id, string sums) => Crc32C.Compute(Encoding.ASCII.GetBytes($"{id} {sums}"));
 
