@@ -34,7 +34,7 @@ internal sealed partial class FetchOperation
 
     /// <summary>
     /// Returns false, and notes the obstacle, if what a partition lacks will not be loaded. If the partitions before it need all files that
-    /// may be open, its load would only close one of theirs.
+    /// may be open, its load would only close one of theirs. So it waits for its turn, if it gets one.
     /// </summary>
     public bool MayLoad(ref FetchPartition target, bool isFirst, int filesBefore)
     {
