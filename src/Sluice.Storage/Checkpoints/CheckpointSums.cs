@@ -47,8 +47,8 @@ internal sealed class CheckpointSums(IDisk disk, string checkpoint, Func<string?
     }
 
     /// <summary>
-    /// A damaged line looks like one with another id, and would allow anything. But in so few bytes, their own checksum shows which single
-    /// bit has changed.
+    /// A damaged line looks like one with another id, and would allow anything. So each bit is flipped in turn, to see whether
+    /// the line's own checksum fits then.
     /// </summary>
     private static string? ParseOrCorrect(byte[] line, string id)
     {

@@ -183,7 +183,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
             if (entry.Length > 0) firstWithBytes = Math.Min(firstWithBytes, offset);
         }
 
-        // The end of a process empties no file. So one that is empty was damaged, or stands for a lost one.
+        // A kill empties no file. So an empty first file was damaged, or stands for a lost one.
         if (opening.IsSameBoot && firstWithBytes < long.MaxValue) first = firstWithBytes;
         return first > DeletedTo && first <= LogState.MaxOffset ? first : 0;
     }
