@@ -31,6 +31,9 @@ internal sealed class MeteredDisk(IDisk disk) : IDisk
 
     public IReadOnlyList<DiskEntry> List(string directory) => disk.List(directory);
 
+    public IReadOnlyList<DiskEntry> ListBriefly(string directory, Predicate<string> needsDetails) =>
+        disk.ListBriefly(directory, needsDetails);
+
     public void CreateDirectory(string path) => disk.CreateDirectory(path);
 
     public void Rename(string from, string to) => disk.Rename(from, to);

@@ -14,6 +14,7 @@ public static unsafe class PathCalls
     private const int NamesBytes = 4096;
     private const int TypeMask = 0xF000;
     private const int TypeDirectory = 0x4000;
+    private const int TypeFile = 0x8000;
     private const int TypeLink = 0xA000;
     private const int OfdSetLock = 37;
     private const short WriteLock = 1;
@@ -64,7 +65,10 @@ public static unsafe class PathCalls
     public static Errno Stat(int descriptor, out FileStat stat) => Stat(descriptor, "", AtEmptyPath, out stat);
 
     /// <summary>Adds the names in a directory that has just been opened, in any order, and without "." and "..".</summary>
-    public static Errno ReadNames(int directory, ICollection<string> into)
+    public static Errno ReadNames(int directory, ICollection<string> into) => ReadEntries(directory, (name, _) => into.Add(name));
+
+    /// <summary>The same, and says of each whether it is a directory or a plain file: null for all else, or if that is unknown.</summary>
+    public static Errno ReadEntries(int directory, Action<string, bool?> onEntry)
     {
         byte* raw = stackalloc byte[NamesBytes];
         for (long count; (count = Libc.GetDents(NamesNumber, directory, raw, NamesBytes)) != 0;)
@@ -72,11 +76,12 @@ public static unsafe class PathCalls
             // A directory that was deleted meanwhile has no further names.
             if (count < 0 && SysResult.LastError is not Errno.EINTR and var error) return error == Errno.ENOENT ? Errno.None : error;
 
-            // Offsets in struct linux_dirent64: its own length 16, name 19.
+            // Offsets in struct linux_dirent64: its own length 16, type 18, name 19.
             for (byte* entry = raw; entry < raw + count; entry += *(ushort*)(entry + 16))
             {
                 ReadOnlySpan<byte> name = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(entry + 19);
-                if (!name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8)) into.Add(Encoding.UTF8.GetString(name));
+                bool? isDirectory = (entry[18] << 12) switch { TypeDirectory => true, TypeFile => false, _ => null };
+                if (!name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8)) onEntry(Encoding.UTF8.GetString(name), isDirectory);
             }
         }
 

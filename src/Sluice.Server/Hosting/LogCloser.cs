@@ -19,17 +19,18 @@ internal sealed class LogCloser(
 {
     private const int MaxLanes = 32;
     private const int LogsPerLane = 50;
+    private const int LogsBeforeEarlyFlush = 1_000;
 
     private readonly LogClosing?[] _closings = new LogClosing?[logs.Count]; // null if a log has no further step
     private readonly LogDirectory[] _directories = [.. logs.Select(static log => log.Directory).Distinct()];
-    private readonly int _logsPerEarlyFlush = Math.Max(1_000, logs.Count / 8);
-    private int _writtenLogs;
+    private int[] _writtenLogs = []; // by directory
     private bool[] _isFlushed = [];
     private Lane[] _lanes = [];
     private bool _hasFinished;
 
     public void Start()
     {
+        _writtenLogs = new int[_directories.Length];
         _isFlushed = new bool[_directories.Length];
         _lanes = new Lane[Math.Clamp(logs.Count / LogsPerLane, 1, MaxLanes)];
         for (int i = 0; i < _lanes.Length; i++)
@@ -41,10 +42,11 @@ internal sealed class LogCloser(
     {
         if (!directory.Space.HasRoomToClose()) directory.IsLeftUnclean = true;
         _closings[index] = logs[index].BeginClose(clean: !directory.IsLeftUnclean);
+        if (_closings[index] is null) return;
 
-        // The disk works while the other lanes go on, so that little is left for the flush that counts.
-        if (_closings[index] is not null && Interlocked.Increment(ref _writtenLogs) % _logsPerEarlyFlush == 0)
-            directory.TryFlushAll(_logsPerEarlyFlush);
+        // The disk writes the records while the other lanes go on. Further early flushes would write the same inodes again and again.
+        if (Interlocked.Increment(ref _writtenLogs[Array.IndexOf(_directories, directory)]) == LogsBeforeEarlyFlush)
+            directory.TryFlushAll(LogsBeforeEarlyFlush);
     }
 
     private void Rename(int index, LogDirectory directory) => _closings[index]?.Rename(IsFlushed(directory));
@@ -55,11 +57,7 @@ internal sealed class LogCloser(
 
     private void FlushDirectories(Action onDone) => Share(_directories.Length, Flush, onDone);
 
-    private void Flush(int index)
-    {
-        int folders = logs.Where((log, i) => _closings[i] is not null && log.Directory == _directories[index]).Count();
-        _isFlushed[index] = _directories[index].TryFlushAll(folders);
-    }
+    private void Flush(int index) => _isFlushed[index] = _directories[index].TryFlushAll(_writtenLogs[index]);
 
     private void ForLogs(Action<int, LogDirectory> step, Action onDone) => Share(logs.Count, index => Take(step, index), onDone);
 

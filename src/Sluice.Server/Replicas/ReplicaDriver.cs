@@ -116,9 +116,11 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     private void Load()
     {
         RequireOneDirectoryIfVersionIsOld();
+        var loader = new ReplicaLoader(_services, _image, _settings, Lane, OnLoaded);
+        loader.ReadAhead();
         SharedFolders.RequireNone(_services.Directories);
         TieredLogChecks.RequireNone(_services.Directories, _image, _settings.Layers);
-        _loader = new ReplicaLoader(_services, _image, _settings, Lane, OnLoaded);
+        _loader = loader;
         _services.Events.OnOpeningLogs();
         _loader.Start();
     }

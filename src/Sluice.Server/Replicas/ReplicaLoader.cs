@@ -34,20 +34,31 @@ internal sealed class ReplicaLoader(
     private readonly Dictionary<TopicPartition, MissingReplica> _missing = [];
     private readonly List<(PartitionDirectoryEntry Copy, LogDirectory Target)> _unfinishedMoves = [];
     private readonly List<(TopicPartition Partition, string Path, LogDirectory Directory)> _leftBehind = [];
-    private readonly List<Lane> _lanes = [];
+    private readonly List<(LogDirectory Directory, StoredTopicIds Ids, List<Lane> Lanes)> _directories = [];
     private int _unfinishedWork = 1;
     private volatile bool _isCancelled;
 
-    public void Start()
+    /// <summary>Begins to read the topic ids, and changes nothing. Meanwhile, the caller can check the directories.</summary>
+    public void ReadAhead()
     {
         foreach (LogDirectory directory in services.Directories)
         {
             if (directory.IsOffline) continue;
             var ids = new StoredTopicIds(directory, image.Topics, services.NodeId);
             List<Lane> lanes = CreateLanes(directory, ids.AreMany);
-            _lanes.AddRange(lanes);
+            _directories.Add((directory, ids, lanes));
+            if (ids.AreMany) lanes.ForEach(lane => lane.Post(_ => ReadAll(ids)));
+        }
+    }
+
+    /// <summary>Opens the logs, after <see cref="ReadAhead"/>.</summary>
+    public void Start()
+    {
+        foreach ((LogDirectory directory, StoredTopicIds ids, List<Lane> lanes) in _directories)
+        {
+            if (directory.IsOffline) continue;
             Interlocked.Increment(ref _unfinishedWork);
-            if (ids.AreMany) lanes.RunOnLanes(static lane => lane, _ => ReadAll(ids), () => LoadDirectory(directory, ids, lanes));
+            if (ids.AreMany) lanes.Drain(() => LoadDirectory(directory, ids, lanes));
             else lanes[0].Post(_ => LoadDirectory(directory, ids, lanes));
         }
         OnWorkDone();
@@ -81,7 +92,7 @@ internal sealed class ReplicaLoader(
     private void OnWorkDone()
     {
         if (Interlocked.Decrement(ref _unfinishedWork) > 0) return;
-        foreach (Lane lane in _lanes) services.Scheduler.Stop(lane);
+        foreach (Lane lane in _directories.SelectMany(static one => one.Lanes)) services.Scheduler.Stop(lane);
         foreach (TopicPartition moved in _logs.Keys) _missing.Remove(moved); // the checkpoints of its old directory may still contain it
         foreach ((TopicPartition partition, string path, LogDirectory directory) in _leftBehind) RemoveOld(partition, path, directory);
         foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNeeded(copy, directory);

@@ -29,14 +29,14 @@ public sealed class LeaderEpochCheckpointFile(IDisk disk, string path)
     {
         var entries = new List<EpochEntry>();
         Span<Range> fields = stackalloc Range[2];
-        foreach ((int i, string line) in TextCheckpoint.ReadLines(disk, Path).Index())
+        foreach (string line in TextCheckpoint.ReadLines(disk, Path))
         {
             if (!TextCheckpoint.TrySplit(line, fields)
                 || !int.TryParse(line.AsSpan(fields[0]), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int epoch)
                 || !TextCheckpoint.TryNumber(line.AsSpan(fields[1]), out long startOffset)
                 || epoch < 0 || startOffset < 0)
             {
-                throw TextCheckpoint.BadEntry(Path, i, line);
+                throw TextCheckpoint.BadEntry(Path, entries.Count, line);
             }
 
             entries.Add(new EpochEntry(epoch, startOffset));

@@ -26,7 +26,8 @@ internal static class TextCheckpoint
         byte[]? content = AtomicFile.Read(disk, path);
         if (content is null || content.Length == 0) return [];
         if (!Utf8.IsValid(content)) throw new CheckpointFormatException(path, "it is not text");
-        string[] lines = [.. Split(content).Take(2)];
+        int next = 0;
+        ReadOnlySpan<string> lines = [ReadLine(content, ref next), ReadLine(content, ref next)];
         int count = content.AsSpan().Count((byte)'\n') + (content[^1] == '\n' ? 0 : 1);
         if (!TryNumber(lines[0], out long version)) throw new CheckpointFormatException(path, $"line 1 is no version: \"{Cut(lines[0])}\"");
         if (version != 0) throw new CheckpointFormatException(path, $"its version is {version}, expected 0");
@@ -38,7 +39,7 @@ internal static class TextCheckpoint
 
         if (expected != count - 2) throw new CheckpointFormatException(path, $"line 2 promises {expected} entries, found {count - 2}");
         if (sums?.Allow(content) == false) throw new CheckpointFormatException(path, "its checksum is wrong");
-        return Split(content).Skip(2);
+        return Split(content, next);
     }
 
     /// <summary>Returns the content of a file: version, count and entries.</summary>
@@ -71,13 +72,17 @@ internal static class TextCheckpoint
         new(path, string.Create(CultureInfo.InvariantCulture, $"line {index + 3} is no entry: \"{Cut(line)}\""));
 
     /// <summary>Returns the lines one by one, and cuts long ones, because a huge foreign file would use up the memory.</summary>
-    private static IEnumerable<string> Split(byte[] content)
+    private static IEnumerable<string> Split(byte[] content, int next)
     {
-        for (int start = 0, end; start < content.Length; start = end + 1)
-        {
-            end = Array.IndexOf(content, (byte)'\n', start) is >= 0 and int found ? found : content.Length;
-            yield return Encoding.UTF8.GetString(content, start, Math.Min(end - start, MaxLineBytes));
-        }
+        while (next < content.Length) yield return ReadLine(content, ref next);
+    }
+
+    private static string ReadLine(byte[] content, ref int next)
+    {
+        ReadOnlySpan<byte> rest = content.AsSpan(Math.Min(next, content.Length));
+        int length = rest.IndexOf((byte)'\n') is >= 0 and int found ? found : rest.Length;
+        next += length + 1;
+        return Encoding.UTF8.GetString(rest[..Math.Min(length, MaxLineBytes)]);
     }
 
     private static string Cut(string line) => line.Length <= 100 ? line : line[..100] + "…";

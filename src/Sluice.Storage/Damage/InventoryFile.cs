@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 using Sluice.Base;
 using Sluice.Protocol;
 using Sluice.Storage.Checkpoints;
@@ -28,6 +29,7 @@ internal sealed class InventoryFile
     public const string Name = "segment-inventory";
 
     private const int SumDigits = 8;
+    private const int MaxLineBytes = 128;
 
     private (long First, long End) _swapped;
     private long? _start;
@@ -79,7 +81,7 @@ internal sealed class InventoryFile
         {
             ReadOnlySpan<byte> text = AtomicFile.Read(disk, $"{folder}/{file.Scope.FileName}");
             file.IsTorn = text.Length > 0 && text[^1] != '\n';
-            uint sumOfId = Crc32C.Compute(Encoding.ASCII.GetBytes($"{id} "));
+            uint sumOfId = SumOfId(id);
             foreach (Range range in text.Split((byte)'\n'))
             {
                 ReadOnlySpan<byte> line = text[range];
@@ -141,19 +143,29 @@ internal sealed class InventoryFile
 
     public static uint SumOf(ReadOnlySpan<EpochEntry> epochs)
     {
-        var text = new StringBuilder();
-        foreach (EpochEntry entry in epochs) text.Append(CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset} ");
-        return Crc32C.Compute(Encoding.ASCII.GetBytes(text.ToString()));
+        Span<byte> text = stackalloc byte[MaxLineBytes];
+        uint sum = 0;
+        foreach (EpochEntry entry in epochs)
+        {
+            Check.That(Utf8.TryWrite(text, CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset} ", out int length));
+            sum = Crc32C.Append(sum, text[..length]);
+        }
+        return sum;
     }
 
-    private static string Line(LogDirectory directory, string kind, params long[] numbers)
+    private static string Line(LogDirectory directory, string kind, params ReadOnlySpan<long> numbers)
     {
-        string text = $"{kind} {string.Join(' ', numbers.Select(static number => number.ToString(CultureInfo.InvariantCulture)))}";
-        return $"{SumOf(directory.InventoryId, text)} {text}\n";
+        Span<byte> text = stackalloc byte[MaxLineBytes];
+        int end = Encoding.ASCII.GetBytes(kind, text);
+        foreach (long number in numbers)
+        {
+            Check.That(Utf8.TryWrite(text[end..], CultureInfo.InvariantCulture, $" {number}", out int length));
+            end += length;
+        }
+        return $"{Crc32C.Append(SumOfId(directory.InventoryId), text[..end]):x8} {Encoding.ASCII.GetString(text[..end])}\n";
     }
 
-    private static string SumOf(string? id, string text) =>
-        Crc32C.Compute(Encoding.ASCII.GetBytes($"{id} {text}")).ToString("x8", CultureInfo.InvariantCulture);
+    private static uint SumOfId(string? id) => Crc32C.Append(Crc32C.Compute(Encoding.ASCII.GetBytes(id ?? "")), " "u8);
 
     private static bool IsIntact(ReadOnlySpan<byte> line, uint sumOfId)
     {

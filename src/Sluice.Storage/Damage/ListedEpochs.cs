@@ -49,6 +49,7 @@ internal sealed class ListedEpochs
     public void Correct(LeaderEpochCache epochs, long localStart, bool areGuessed, Predicate<long> isLost)
     {
         if (_entries.Count == 0) return;
+        if (_entries[0].StartOffset >= localStart && Entries.SequenceEqual(epochs.Entries)) return;
         long knownEnd = Math.Max(EndOffset, _completeEnd);
         EpochEntry first = _entries[Math.Max(0, _entries.FindLastIndex(one => one.StartOffset <= localStart))];
         first = first with { StartOffset = Math.Max(first.StartOffset, localStart) };

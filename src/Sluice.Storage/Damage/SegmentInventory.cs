@@ -15,6 +15,7 @@ namespace Sluice.Storage.Damage;
 internal sealed class SegmentInventory(LogState state)
 {
     private const int ToleratedLines = 32;
+    private const int MaxFirstBytes = 64; // the lines of the topic and the start
 
     private (ListedSegment Active, uint EpochSum)? _closed;
     private (DamagedRange[] Ranges, long? ReplayFrom) _savedDamage = ([], null);
@@ -283,7 +284,9 @@ internal sealed class SegmentInventory(LogState state)
         {
             using IDiskFile file = state.Directory.Disk.Open(Path, DiskOpenMode.OpenOrCreate);
             long end = file.Length;
-            string first = FirstLines; // a file that was cut before its start must not look like that of an older release
+
+            // A file that was cut before its start must not look like that of an older release.
+            string first = end < MaxFirstBytes ? FirstLines : "";
             file.WriteAt(end, Encoding.ASCII.GetBytes(end < first.Length ? first + lines : lines));
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)

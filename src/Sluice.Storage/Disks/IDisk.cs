@@ -39,6 +39,11 @@ public interface IDisk
     IReadOnlyList<DiskEntry> List(string directory, string prefix) =>
         [.. List(directory).Where(entry => entry.Name.StartsWith(prefix, StringComparison.Ordinal))];
 
+    /// <summary>
+    /// Returns all entries, but those that need no details may have only their name and kind, so that a real disk need not look at them.
+    /// </summary>
+    IReadOnlyList<DiskEntry> ListBriefly(string directory, Predicate<string> needsDetails) => List(directory);
+
     /// <summary>Creates a directory and its missing parents. Does nothing if it exists.</summary>
     void CreateDirectory(string path);
 

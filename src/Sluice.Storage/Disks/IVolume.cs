@@ -12,8 +12,8 @@ internal interface IVolume
     /// </summary>
     bool IsSlowToAllocate { get; }
 
-    /// <summary>Returns false if a link or a mount leads to another file system.</summary>
-    bool Holds(in DiskEntry entry);
+    /// <summary>Returns false if a link or a mount leads to another file system, or if no file of the folder shows where it is.</summary>
+    bool Holds(IReadOnlyList<DiskEntry> files);
 
     /// <summary>
     /// Makes all files and names durable. Returns false if the caller must flush its files one by one instead: because it has few folders

@@ -66,13 +66,24 @@ public sealed class LinuxDisk : IDisk
     public IReadOnlyList<DiskEntry> List(string directory) => List(directory, "");
 
     /// <inheritdoc/>
-    public IReadOnlyList<DiskEntry> List(string directory, string prefix)
+    public IReadOnlyList<DiskEntry> List(string directory, string prefix) => List(directory, prefix, static _ => true);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<DiskEntry> ListBriefly(string directory, Predicate<string> needsDetails) => List(directory, "", needsDetails);
+
+    private static List<DiskEntry> List(string directory, string prefix, Predicate<string> needsDetails)
     {
-        using LinuxFile folder = OpenFolder(directory, out List<string> names);
-        var entries = new List<DiskEntry>(prefix.Length == 0 ? names.Count : 0);
-        foreach (string name in names)
+        using LinuxFile folder = OpenFolder(directory, prefix, out List<(string Name, bool? IsDirectory)> names);
+        names.Sort(static (left, right) => string.CompareOrdinal(left.Name, right.Name));
+        var entries = new List<DiskEntry>(names.Count);
+        foreach ((string name, bool? isDirectory) in names)
         {
-            if (!name.StartsWith(prefix, StringComparison.Ordinal)) continue;
+            if (isDirectory is not null && !needsDetails(name))
+            {
+                entries.Add(new DiskEntry(name, isDirectory.Value, 0, 0));
+                continue;
+            }
+
             Errno error = PathCalls.StatIn(folder.Descriptor, name, out FileStat stat);
 
             // The file was deleted after its name was read, or it is a link that leads nowhere. Any other file must not be left out: the
@@ -83,7 +94,6 @@ public sealed class LinuxDisk : IDisk
             entries.Add(Entry(name, stat) with { IsBrokenLink = isBrokenLink });
         }
 
-        entries.Sort(static (left, right) => string.CompareOrdinal(left.Name, right.Name));
         return entries;
     }
 
@@ -121,8 +131,8 @@ public sealed class LinuxDisk : IDisk
         Errno error = PathCalls.Unlink(path);
         if (error is Errno.None or Errno.ENOENT) return;
         if (error != Errno.EISDIR) LinuxFailure.ThrowIf(error, "delete", path);
-        OpenFolder(path, out List<string> names).Dispose();
-        foreach (string name in names) DeleteDirectory($"{path}/{name}");
+        OpenFolder(path, "", out var names).Dispose();
+        foreach ((string name, _) in names) DeleteDirectory($"{path}/{name}");
         Errno removed = PathCalls.RemoveDirectory(path);
         if (removed != Errno.ENOENT) LinuxFailure.ThrowIf(removed, "delete", path);
     }
@@ -165,13 +175,17 @@ public sealed class LinuxDisk : IDisk
     private static DiskEntry Entry(string name, in FileStat stat) =>
         new(name, stat.IsDirectory, stat.IsDirectory ? 0 : stat.Size, stat.ModifiedMs) { FileId = stat.FileId };
 
-    private static LinuxFile OpenFolder(string directory, out List<string> names)
+    private static LinuxFile OpenFolder(string directory, string prefix, out List<(string Name, bool? IsDirectory)> names)
     {
         var folder = new LinuxFile(OpenDescriptor(directory, OpenFlags.ReadOnly | OpenFlags.Directory, "list"), directory);
         try
         {
-            names = [];
-            LinuxFailure.ThrowIf(PathCalls.ReadNames(folder.Descriptor, names), "list", directory);
+            var found = names = [];
+            Errno error = PathCalls.ReadEntries(folder.Descriptor, (name, isDirectory) =>
+            {
+                if (name.StartsWith(prefix, StringComparison.Ordinal)) found.Add((name, isDirectory));
+            });
+            LinuxFailure.ThrowIf(error, "list", directory);
             return folder;
         }
         catch

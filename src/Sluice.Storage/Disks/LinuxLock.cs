@@ -12,7 +12,8 @@ internal sealed class LinuxLock(LinuxFile file) : IVolume, IDisposable
 
     public bool IsSlowToAllocate { get; } = VolumeCalls.IsExt4(file.Descriptor);
 
-    public bool Holds(in DiskEntry entry) => _device is not null && entry.FileId >> 64 == _device;
+    public bool Holds(IReadOnlyList<DiskEntry> files) =>
+        files.Any(static one => one.FileId is not null) && files.All(one => one.FileId is null || one.FileId >> 64 == _device);
 
     public bool TryFlush(int folders)
     {

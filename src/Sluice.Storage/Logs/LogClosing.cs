@@ -14,6 +14,7 @@ public sealed class LogClosing
 {
     private readonly LogState _state;
     private readonly bool _hasNewEpochs;
+    private long? _reusedSnapshot; // the offset in its name
 
     private LogClosing(LogState state)
     {
@@ -25,6 +26,7 @@ public sealed class LogClosing
     public void Rename(bool isAllFlushed)
     {
         LeaderEpochCheckpointFile epochs = _state.EpochFile;
+        if (_reusedSnapshot is { } earlier) ProducerSnapshots.Rename(_state, earlier, _state.LogEndOffset);
         if (!isAllFlushed || _state.MayBeOnOtherVolume)
         {
             int first = Math.Max(0, _state.Segments.FloorIndex(_state.RecoveryPointToNote));
@@ -67,8 +69,8 @@ public sealed class LogClosing
 
         // A log that never had records can be created again. So a node with thousands of them need not wait for the disk.
         if (state is { LogEndOffset: 0, Version: 0, MayHaveRemovedFiles: false }) return null;
-        if (state.LogEndOffset > state.LogStartOffset || state.Producers.Entries.Count > 0) WriteSnapshot(state);
         var closing = new LogClosing(state);
+        if (state.LogEndOffset > state.LogStartOffset || state.Producers.Entries.Count > 0) closing.WriteSnapshot();
         if (closing._hasNewEpochs) state.EpochFile.WriteStaged(state.Epochs.Entries.ToArray());
         return closing;
     }
@@ -76,13 +78,14 @@ public sealed class LogClosing
     /// <summary>
     /// Uses the file of the stop before again, because making one and deleting the other costs more than all else that a small log needs.
     /// A crash may leave either content under either name. No recovery reads them, since both lie behind the base of the last segment.
+    /// It is renamed together with the leader epochs, so that the disk writes the folder once.
     /// </summary>
-    private static void WriteSnapshot(LogState state)
+    private void WriteSnapshot()
     {
-        long end = state.LogEndOffset, earlier = state.AsOpened?.EndOffset ?? end;
-        bool isReused = earlier > state.Segments.Active.BaseOffset && earlier < end;
-        if (isReused && state.Producers.Entries.Count == 0 && ProducerSnapshots.TryRename(state, earlier, end, state.Producers)) return;
-        ProducerSnapshots.Write(state, isReused ? earlier : end, state.Producers);
-        if (isReused) ProducerSnapshots.Rename(state, earlier, end);
+        long end = _state.LogEndOffset, earlier = _state.AsOpened?.EndOffset ?? end;
+        if (earlier > _state.Segments.Active.BaseOffset && earlier < end) _reusedSnapshot = earlier;
+        bool staysEmpty = _reusedSnapshot is not null && _state.Producers.Entries.Count == 0
+            && ProducerSnapshots.Has(_state, earlier, _state.Producers);
+        if (!staysEmpty) ProducerSnapshots.Write(_state, _reusedSnapshot ?? end, _state.Producers);
     }
 }

@@ -148,7 +148,7 @@ public sealed partial class LogDirectory : IDisposable
     public IReadOnlyList<PartitionDirectoryEntry> ListPartitions(Action<string>? foreign, Predicate<TopicPartition> hasTopicId)
     {
         var found = new List<PartitionDirectoryEntry>();
-        foreach (DiskEntry entry in Disk.List(Path))
+        foreach (DiskEntry entry in Disk.ListBriefly(Path, static _ => false))
         {
             if (!entry.IsDirectory || entry.Name == RemoteIndexCache) continue;
             string path = $"{Path}/{entry.Name}";
@@ -244,8 +244,7 @@ public sealed partial class LogDirectory : IDisposable
     internal bool TryExchange(string one, string other) => _lock is IVolume volume && volume.TryExchange(one, other);
 
     /// <summary>Returns true if <see cref="TryFlushAll"/> reaches the files of a folder.</summary>
-    internal bool Holds(IReadOnlyList<DiskEntry> files) =>
-        _lock is IVolume volume && files.Count > 0 && files.All(file => volume.Holds(file));
+    internal bool Holds(IReadOnlyList<DiskEntry> files) => _lock is IVolume volume && volume.Holds(files);
 
     /// <summary>The lock of a partition whose log is in this directory.</summary>
     internal LeafLock CreateLock() => new(_interleave);

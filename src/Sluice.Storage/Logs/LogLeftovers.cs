@@ -15,6 +15,7 @@ internal static class LogLeftovers
 {
     public static IReadOnlyList<DiskEntry> Tidy(LogState state, IReadOnlyList<DiskEntry> listing)
     {
+        if (!listing.Any(static entry => MayBeLeftOver(entry.Name))) return listing;
         List<string> cleaned = WithSuffix(listing, SegmentFiles.Cleaned);
         List<string> swaps = WithSuffix(listing, SegmentFiles.Swap);
         List<string> deleted = WithSuffix(listing, SegmentFiles.Deleted);
@@ -30,6 +31,10 @@ internal static class LogLeftovers
         if (swaps.Count > 0) FinishSwap(state, swaps);
         return state.Directory.Disk.List(state.Path);
     }
+
+    private static bool MayBeLeftOver(string name) => name.StartsWith($"{InventoryFile.Name}.", StringComparison.Ordinal)
+        || name.AsSpan(Math.Max(0, name.LastIndexOf('.')))
+            is SegmentFiles.Cleaned or SegmentFiles.Swap or SegmentFiles.Deleted or AtomicFile.StageSuffix;
 
     private static bool BelongsToLog(string name) =>
         name.StartsWith(LeaderEpochCheckpointFile.Name, StringComparison.Ordinal) || SegmentFiles.TryParseOffset(name, out _);

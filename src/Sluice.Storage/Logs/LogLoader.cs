@@ -35,7 +35,8 @@ internal sealed class LogLoader
     public void Load()
     {
         var disk = _state.Directory.Disk;
-        bool isNew = !disk.DirectoryExists(_state.Path);
+        IReadOnlyList<DiskEntry>? asLeft = ListIfExists();
+        bool isNew = asLeft is null;
         if (isNew) disk.CreateDirectory(_state.Path);
         _state.IsFolderDurable = !isNew && (_opening.CleanShutdown || _opening.HighWatermark > 0);
         _state.DirectoryIsDirty = isNew || !_opening.CleanShutdown;
@@ -46,9 +47,8 @@ internal sealed class LogLoader
         LocalStartFile? tiered = null;
         LoadTopicId();
         _state.Damage.IsTracked = _state.TopicId != Uuid.MetadataTopic;
-        if (!isNew)
+        if (asLeft is not null)
         {
-            IReadOnlyList<DiskEntry> asLeft = disk.List(_state.Path);
             IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state, asLeft);
             _state.MayBeOnOtherVolume = !_state.Directory.Holds(listing);
             InventoryFile inventory = _state.Damage.IsTracked && _state.Directory.InventoryId is { } id
@@ -84,6 +84,23 @@ internal sealed class LogLoader
 
         // The last run may have ended without a flush of this log.
         (_state.IsFolderDurable, _state.DirectoryIsDirty, _state.TopicIdIsUnsynced) = (false, true, true);
+    }
+
+    /// <summary>Only the files of segments have their lengths and times. Returns null if there is no folder.</summary>
+    private IReadOnlyList<DiskEntry>? ListIfExists()
+    {
+        IDisk disk = _state.Directory.Disk;
+        if (!_opening.IsTopicIdStored && !disk.DirectoryExists(_state.Path)) return null;
+        try
+        {
+            return disk.ListBriefly(
+                _state.Path,
+                static name => char.IsAsciiDigit(name[0]) && !name.EndsWith(SegmentFiles.ProducerSnapshot, StringComparison.Ordinal));
+        }
+        catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
+        {
+            return null;
+        }
     }
 
     /// <summary>A log whose first records are in the remote store is recovered as if they were deleted, and gets them back then.</summary>
@@ -125,7 +142,7 @@ internal sealed class LogLoader
     /// <summary>Makes the segments from one listing of the directory, because a start may open ten thousand logs.</summary>
     private void FindSegments(IReadOnlyList<DiskEntry> listing)
     {
-        var found = new SortedDictionary<long, SegmentFound>();
+        var found = new SortedList<long, SegmentFound>(capacity: 1); // the listing is sorted, so each is added at the end
         foreach (var entry in listing)
         {
             if (entry.IsDirectory || !SegmentFiles.TryParseOffset(entry.Name, out long offset)) continue;
@@ -265,8 +282,10 @@ internal sealed class LogLoader
         foreach (long offset in _snapshots)
         {
             if (offset <= _recovery.RecoveredFrom || offset == end || _state.Segments.HasBase(offset)) continue;
-            if (!isThere && ProducerSnapshots.TryRename(_state, offset, end, _state.Producers)) isThere = true;
+            bool isReused = !isThere && ProducerSnapshots.Has(_state, offset, _state.Producers);
+            if (isReused) ProducerSnapshots.Rename(_state, offset, end);
             else ProducerSnapshots.Delete(_state, offset);
+            isThere |= isReused;
         }
 
         if (!isThere) ProducerSnapshots.Write(_state, end, _state.Producers);

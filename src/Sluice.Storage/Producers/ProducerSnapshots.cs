@@ -48,14 +48,12 @@ internal static class ProducerSnapshots
     public static void Delete(LogState state, long offset) =>
         state.Directory.Disk.DeleteFile(PathOf(state, offset));
 
-    /// <summary>Renames a small snapshot to that of another offset if it has exactly these producers. Returns false if not.</summary>
-    public static bool TryRename(LogState state, long from, long to, ProducerStates producers)
+    /// <summary>Returns true if a snapshot is small and has exactly these producers.</summary>
+    public static bool Has(LogState state, long offset, ProducerStates producers)
     {
         if (producers.Entries.Count > ProducerSnapshot.EntriesPerPiece) return false;
         byte[] bytes = ProducerSnapshot.Write(producers.Entries);
-        if (!bytes.AsSpan().SequenceEqual(Read(state, from, bytes.Length))) return false;
-        Rename(state, from, to);
-        return true;
+        return bytes.AsSpan().SequenceEqual(Read(state, offset, bytes.Length));
     }
 
     public static void Rename(LogState state, long from, long to)

@@ -41,7 +41,8 @@ public static class SegmentFiles
     public static string Name(long offset, string suffix) => offset.ToString("D20", CultureInfo.InvariantCulture) + suffix;
 
     /// <summary>Returns the full path of a file.</summary>
-    public static string Path(string directory, long offset, string suffix) => directory + "/" + Name(offset, suffix);
+    public static string Path(string directory, long offset, string suffix) =>
+        string.Create(CultureInfo.InvariantCulture, stackalloc char[256], $"{directory}/{offset:D20}{suffix}");
 
     /// <summary>Returns the path of another file of a segment, at the same stage as its log file.</summary>
     internal static string Beside(string logPath, string suffix)

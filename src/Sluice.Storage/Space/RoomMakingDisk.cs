@@ -41,6 +41,9 @@ internal sealed class RoomMakingDisk(IDisk disk, DirectorySpace space) : IDisk
 
     public IReadOnlyList<DiskEntry> List(string directory, string prefix) => disk.List(directory, prefix);
 
+    public IReadOnlyList<DiskEntry> ListBriefly(string directory, Predicate<string> needsDetails) =>
+        disk.ListBriefly(directory, needsDetails);
+
     public void DenyOthers(string path) => disk.DenyOthers(path);
 
     /// <summary>A file system that copies on write needs space to delete something.</summary>

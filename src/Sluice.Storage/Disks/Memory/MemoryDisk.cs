@@ -112,6 +112,10 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     }
 
     /// <inheritdoc/>
+    public IReadOnlyList<DiskEntry> ListBriefly(string directory, Predicate<string> needsDetails) =>
+        [.. List(directory).Select(entry => needsDetails(entry.Name) ? entry : new DiskEntry(entry.Name, entry.IsDirectory, 0, 0))];
+
+    /// <inheritdoc/>
     public void CreateDirectory(string path)
     {
         using (Occupy())
@@ -479,7 +483,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     {
         public bool IsSlowToAllocate => disk.IsSlowToAllocate;
 
-        public bool Holds(in DiskEntry entry) => true;
+        public bool Holds(IReadOnlyList<DiskEntry> files) => files.Count > 0;
 
         public bool TryFlush(int folders)
         {

@@ -48,6 +48,34 @@ public sealed class LinuxDiskTests : FileSystemConformance
     }
 
     [Fact]
+    public void A_brief_listing_looks_only_at_links_and_the_wanted_files()
+    {
+        Disk.CreateDirectory($"{Root}/folder");
+        File.CreateSymbolicLink($"{Root}/link", "folder");
+        File.CreateSymbolicLink($"{Root}/loop", "loop");
+        File.WriteAllText($"{Root}/other", "xx");
+        File.WriteAllText($"{Root}/wanted", "xxx");
+        IReadOnlyList<DiskEntry> full = Disk.List(Root);
+
+        Assert.Equal(
+            [new("folder", true, 0, 0), full[1], full[2], new("other", false, 0, 0), full[4]],
+            Disk.ListBriefly(Root, static name => name == "wanted"));
+    }
+
+    [Fact]
+    public void A_volume_holds_a_folder_only_if_a_file_shows_that_and_no_link_leads_away()
+    {
+        using IDisposable held = Disk.TryLock($"{Root}/lock")!;
+        File.WriteAllText($"{Root}/other", "");
+        bool Holds(string wanted) => ((IVolume)held).Holds(Disk.ListBriefly(Root, name => name == wanted));
+
+        Assert.True(Holds("lock"));
+        Assert.False(Holds("nothing"));
+        File.CreateSymbolicLink($"{Root}/link", "/proc/self/comm");
+        Assert.False(Holds("lock"));
+    }
+
+    [Fact]
     public void Reading_and_listing_leave_the_times_of_access_alone()
     {
         File.WriteAllText($"{Root}/f", "x");
