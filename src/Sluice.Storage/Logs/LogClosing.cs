@@ -22,7 +22,7 @@ public sealed class LogClosing
         _hasNewEpochs = state.Epochs.IsDirty;
     }
 
-    /// <summary>The second step: flushes the files, unless all were flushed after the first, and gives them their names.</summary>
+    /// <summary>The second step: gives the files their names, and flushes them unless all were flushed after the first.</summary>
     public void Rename(bool isAllFlushed)
     {
         LeaderEpochCheckpointFile epochs = _state.EpochFile;

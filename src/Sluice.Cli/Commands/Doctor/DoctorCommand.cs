@@ -109,6 +109,6 @@ internal sealed class DoctorCommand : FriendlyCommand
         string message = $"A process on this machine may open {HumanText.FormatCount(limit)} files and connections.";
         return limit >= EnoughOpenFiles
             ? Finding.Ok("open-files", message)
-            : Finding.Warning("open-files", message, "If a broker runs here, raise 'ulimit -Hn', or its LimitNOFILE, to 100000.");
+            : Finding.Warning("open-files", message, "If a broker runs here, raise 'ulimit -Hn', or its LimitNOFILE, to 200000.");
     }
 }
