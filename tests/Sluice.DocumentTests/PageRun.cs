@@ -69,7 +69,7 @@ internal sealed partial class PageRun(Page page, Shell shell, TimeSpan patience)
         _lastTerminal = block["background"] ?? Shell.Foreground;
         _linesShown[_lastTerminal] = 0;
         Block? shown = block.Has("repeat") && next is { IsOutput: true } && next["from"] is null ? next : null;
-        for (int pauseMs = 250; ; pauseMs = Math.Min(2 * pauseMs, 2000))
+        for (int pauseMs = 1000; ; pauseMs = Math.Min(2 * pauseMs, 4000))
         {
             int code = await shell.RunAsync(_lastTerminal, commands, giveUp);
             bool isRight = block.Has("fails") ? code != 0 : code == 0;

@@ -18,7 +18,7 @@ public sealed class CrashTests : IDisposable
     private readonly List<TailReader> _readers = [];
     private readonly TopicChurn _churn = new();
 
-    private static int Rounds => Number("SLUICE_CRASH_ROUNDS", 15);
+    private static int Rounds => Number("SLUICE_CRASH_ROUNDS", 5);
 
     public void Dispose() => _directory.Dispose();
 

@@ -79,7 +79,7 @@ public sealed class PackageFolder : IDisposable
             </Project>
             """);
         ProgramResult build = SluiceProgram.RunAs(
-            "dotnet", LeaveNoNodes, "build", project, "-o", output, "-p:UseSharedCompilation=false");
+            "dotnet", LeaveNoNodes, "build", project, "-o", output, "-p:UseSharedCompilation=false", "-p:RunAnalyzers=false");
         return build.ExitCode == 0 ? SluiceProgram.RunAs("dotnet", null, Path.Combine(output, "App.dll")) : build;
     }
 
