@@ -113,9 +113,12 @@ internal sealed partial class PartitionChange
         }
 
         // A removed replica deletes its log, so it must not stay eligible. Apache Kafka keeps it in the list.
-        _elrTarget = [.. _before.EligibleLeaderReplicas.Concat(_before.Isr).Distinct()
-            .Where(replica => !TargetIsr.Contains(replica) && TargetReplicas.Contains(replica) && replica != UncleanlyStopped
-                && !HasLostRecords(replica))];
+        _elrTarget = [];
+        foreach (int replica in _before.EligibleLeaderReplicas.AddRange(_before.Isr))
+        {
+            if (_elrTarget.Contains(replica) || TargetIsr.Contains(replica) || !TargetReplicas.Contains(replica)) continue;
+            if (replica != UncleanlyStopped && !HasLostRecords(replica)) _elrTarget.Add(replica);
+        }
     }
 
     /// <summary>

@@ -21,7 +21,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     private readonly FullReplicas _full;
     private MetadataImage _image = MetadataImage.Empty;
     private TopicLogSettings _settings;
-    private ReplicaLoader? _loader;
+    private ReplicaLoader? _loader; // only until the logs are open, because it holds an old image
     private bool _isLoaded;
     private readonly ActionTimer _lagTimer;
     private Action<IReadOnlyList<PartitionLog>?>? _onStopped;
@@ -76,7 +76,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     public void Stop(Action<IReadOnlyList<PartitionLog>?> onStopped) => Lane.Post(_ =>
     {
         _onStopped = onStopped;
-        if (_loader is null || _isLoaded) TryFinishStop();
+        if (_loader is null) TryFinishStop();
         else _loader.Cancel();
     });
 
@@ -90,7 +90,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
             if (delta.ChangedConfigs.Any(static resource => resource.Type == ConfigResourceType.Broker)) ReportIgnoredSettings();
             _host.Configure(_settings, delta.ChangedConfigs, image.Topics);
         }
-        if (_loader is null && _services.IsRegistered(image)) Load();
+        if (_loader is null && !_isLoaded && _services.IsRegistered(image)) Load();
         if (_isLoaded) _host.Apply(image, delta.Topics, Lane);
         ShowToRequests(delta);
     }
@@ -148,7 +148,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
             return;
         }
         TieredLogChecks.RequireStore(found.Logs.Values, _settings.Layers);
-        _isLoaded = true;
+        (_isLoaded, _loader) = (true, null);
         _services.Removed().OnLogsOpen();
         _host.OnLoaded(found, _image, _settings, Lane);
         CheckLag(Lane);

@@ -16,6 +16,8 @@ public sealed class LeaderEpochCheckpointFile(IDisk disk, string path)
     /// <summary>The end of the name of the file that a stop writes into. Nobody reads it.</summary>
     internal const string SpareSuffix = ".spare";
 
+    private const int PageBytes = 4096;
+
     /// <summary>The path of the file. It changes when the partition's directory is renamed.</summary>
     public string Path { get; set; } = path;
 
@@ -49,12 +51,20 @@ public sealed class LeaderEpochCheckpointFile(IDisk disk, string path)
     public void Write(IReadOnlyList<EpochEntry> entries) => AtomicFile.Write(disk, Path, Format(entries), Stage);
 
     /// <summary>Writes the new content to <see cref="StagedPath"/>. The caller flushes and renames it.</summary>
-    internal void WriteStaged(IReadOnlyList<EpochEntry> entries)
+    /// <param name="entries">The epochs.</param>
+    /// <param name="fillsPage">
+    /// Writes a whole page, and then cuts the file. Otherwise the system would first read the old content, which is rarely in its cache.
+    /// </param>
+    internal void WriteStaged(IReadOnlyList<EpochEntry> entries, bool fillsPage)
     {
         using IDiskFile file = disk.Open(StagedPath, DiskOpenMode.OpenOrCreate);
         ReadOnlySpan<byte> content = Format(entries);
-        file.WriteAt(0, content);
-        if (file.Length != content.Length) file.Truncate(content.Length);
+        long oldLength = file.Length;
+        Span<byte> page = stackalloc byte[PageBytes];
+        page.Clear();
+        bool isFilled = fillsPage && oldLength > 0 && content.TryCopyTo(page);
+        file.WriteAt(0, isFilled ? page : content);
+        if (isFilled || oldLength > content.Length) file.Truncate(content.Length);
     }
 
     private static ReadOnlySpan<byte> Format(IReadOnlyList<EpochEntry> entries)

@@ -12,6 +12,9 @@ internal interface IVolume
     /// </summary>
     bool IsSlowToAllocate { get; }
 
+    /// <summary>True if cutting a page that was just written costs less than reading one. That is so on ext4, but not on XFS.</summary>
+    bool IsQuickToTruncate => false;
+
     /// <summary>Returns false if a link or a mount leads to another file system, or if no file of the folder shows where it is.</summary>
     bool Holds(IReadOnlyList<DiskEntry> files);
 

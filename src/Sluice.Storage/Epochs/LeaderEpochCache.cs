@@ -33,6 +33,7 @@ internal sealed class LeaderEpochCache
     public void Load(ReadOnlySpan<EpochEntry> entries)
     {
         Clear();
+        _entries.EnsureCapacity(entries.Length + 2); // a start brings new epochs, for which the list would double
         foreach (var entry in entries) Assign(entry.Epoch, entry.StartOffset);
         if (_entries.Count == entries.Length) (_savedVersion, ChangedFrom) = (Version, long.MaxValue);
     }

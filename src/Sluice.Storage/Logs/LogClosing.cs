@@ -71,7 +71,7 @@ public sealed class LogClosing
         if (state is { LogEndOffset: 0, Version: 0, MayHaveRemovedFiles: false }) return null;
         var closing = new LogClosing(state);
         if (state.LogEndOffset > state.LogStartOffset || state.Producers.Entries.Count > 0) closing.WriteSnapshot();
-        if (closing._hasNewEpochs) state.EpochFile.WriteStaged(state.Epochs.Entries.ToArray());
+        if (closing._hasNewEpochs) state.EpochFile.WriteStaged(state.Epochs.Entries.ToArray(), state.Directory.IsQuickToTruncate);
         return closing;
     }
 

@@ -240,6 +240,9 @@ public sealed partial class LogDirectory : IDisposable
     /// <inheritdoc cref="IVolume.IsSlowToAllocate"/>
     internal bool IsSlowToAllocate => _lock is IVolume { IsSlowToAllocate: true };
 
+    /// <inheritdoc cref="IVolume.IsQuickToTruncate"/>
+    internal bool IsQuickToTruncate => _lock is IVolume { IsQuickToTruncate: true };
+
     /// <inheritdoc cref="IVolume.TryExchange"/>
     internal bool TryExchange(string one, string other) => _lock is IVolume volume && volume.TryExchange(one, other);
 

@@ -23,6 +23,23 @@ public sealed class PartitionFilesTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Staged_leader_epochs_leave_nothing_of_the_old_file_or_of_a_filled_page(bool fillsPage)
+    {
+        var file = new LeaderEpochCheckpointFile(_disk, "/d/leader-epoch-checkpoint");
+        foreach (int count in (int[])[1, 3, 2, 900, 800, 1])
+        {
+            EpochEntry[] entries = [.. Enumerable.Range(0, count).Select(static i => new EpochEntry(i, i))];
+            file.Write(entries);
+
+            file.WriteStaged(entries, fillsPage);
+
+            Assert.Equal(Files.Get(_disk, file.Path), Files.Get(_disk, file.StagedPath));
+        }
+    }
+
+    [Theory]
     [InlineData("0\n1\n1\n")]
     [InlineData("0\n1\n-1 0\n")]
     [InlineData("0\n1\n0 -1\n")]
