@@ -11,6 +11,9 @@ internal sealed record ClusterOptions
     /// <inheritdoc cref="SteppedOptions.HasWindowsRules"/>
     public bool HasWindowsRules { get; init; }
 
+    /// <inheritdoc cref="SteppedOptions.LogFiles"/>
+    public int LogFiles { get; init; } = 512;
+
     /// <summary>The memory that the node with an id believes to have.</summary>
     public Func<int, long> MemoryBytesOf { get; init; } = static _ => 1L << 30;
 

@@ -94,6 +94,7 @@ internal sealed class SteppedMember : ISteppedHost
         var seams = new NodeSeams(disk, _cluster.Network.Host(Host), Process, random, new NodeLoggers(_cluster.Log, LogLevel.Trace))
         {
             LoopLimit = 1,
+            Descriptors = new DescriptorShares(_cluster.Options.LogFiles, Connections: int.MaxValue),
             MemoryBytes = _cluster.Options.MemoryBytesOf(Id),
             OpenCloudStore = _ => _cluster.Store,
         };

@@ -7,7 +7,7 @@ namespace Sluice.Tests.Server.Cluster;
 /// <summary>Starts simulated clusters.</summary>
 internal static class ClusterFixture
 {
-    private const ProcessRoles Combined = ProcessRoles.Broker | ProcessRoles.Controller;
+    public const ProcessRoles Combined = ProcessRoles.Broker | ProcessRoles.Controller;
 
     /// <summary>Starts nodes that are brokers and controllers, and waits until clients can use all of them.</summary>
     public static SteppedCluster Run(int size = 3, bool isDynamic = false, params (string Name, string Value)[] settings) =>
