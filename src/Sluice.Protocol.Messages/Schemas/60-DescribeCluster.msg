@@ -3,6 +3,10 @@ request DescribeCluster key 60 v0-2 flexible v0+
   IncludeClusterAuthorizedOperations  bool
   EndpointType                        int8          v1+ =1 strict
   IncludeFencedBrokers                bool          v2+ strict
+  IncludeFindings                     bool          v0+ tag21340  # only Sluice
+  WantsVitals                         bool          v0+ tag21341  # only Sluice: the request is a probe of another node
+  ProberId                            int32         v0+ tag21342
+  Vitals                              bytes?        v0+ tag21343 =null  # the prober's NodeVitals, which only voters get
 
 response DescribeCluster key 60 v0-2 flexible v0+
   ThrottleTimeMs               int32
@@ -18,3 +22,16 @@ response DescribeCluster key 60 v0-2 flexible v0+
     Rack      string?       =null
     IsFenced  bool          v2+
   ClusterAuthorizedOperations  int32         =-2147483648
+  Findings                     []Finding?    v0+ tag21340 =null  # only Sluice, and only if the request has IncludeFindings
+    Kind          string
+    NodeId        int32  # the culprit
+    IsProblem     bool   # false for a warning
+    Cause         string
+    Effect        string
+    Remedy        string
+  Probe                        struct        v0+ tag21341  # only Sluice, and only if the request has WantsVitals
+    IsIncluded      bool
+    WallClockMs     int64
+    MetadataOffset  int64  # of the responder's newest image
+    IsProberActive  bool   # false if that image has the prober as a broker that is fenced or demoted
+    Vitals          bytes
