@@ -25,6 +25,9 @@ internal static partial class ClientLog
     [LoggerMessage(6, LogLevel.Warning, "{Count} lines of the client's log were dropped, because a logger is too slow.")]
     public static partial void LinesDropped(this ILogger log, int count);
 
+    [LoggerMessage(7, LogLevel.Warning, "{Reason}")]
+    public static partial void BrokerWasLeft(this ILogger log, string reason);
+
     [LoggerMessage(11, LogLevel.Error, "Sending records failed and is tried again. Please report this mistake of the client.")]
     public static partial void SendingFailed(this ILogger log, Exception exception);
 

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using Sluice.Connections;
 using Sluice.Metadata;
 using Sluice.Protocol.Messages;
@@ -19,7 +18,6 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     private const short OneCoordinatorVersion = 3;
 
     private volatile bool _findsController;
-    private volatile ClusterView _known = ClusterView.Empty; // only the brokers
     private volatile BrokerConnection? _recent; // the connection to the broker that has responded last
 
     /// <summary>
@@ -52,27 +50,25 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         ApiKey key, Func<short, IMessage> request, CancellationToken cancellationToken)
         where TResponse : IMessage, new()
     {
-        if (_recent is { IsOpen: true } recent)
+        bool isRead = OnlyReads(key);
+        var any = new AnyBroker(runtime, connections)
         {
-            try
-            {
-                return await SendAsync<TResponse>(recent, key, request, short.MaxValue, cancellationToken).Stay();
-            }
-            catch (KafkaException failure) when (failure.IsRetriable)
-            {
-                _recent = null; // now the others
-            }
-            catch (OperationCanceledException)
-            {
-                _recent = null; // otherwise, callers with little patience would never get past a broker that is silent
-                throw;
-            }
+            Preferred = _recent is { IsOpen: true } recent ? recent.Address : null,
+            IsRepeatable = isRead,
+        };
+        try
+        {
+            return await any.RequestAsync(metadata.Nodes, AskAsync, cancellationToken).Stay();
         }
-        ClusterView view = _known.Brokers.Count > 0 ? _known : metadata.View;
-        return await new AnyBroker(runtime, connections).RequestAsync(view, AskAsync, cancellationToken).Stay();
+        catch (OperationCanceledException)
+        {
+            _recent = null; // otherwise, callers with little patience would never get past a broker that is silent
+            throw;
+        }
 
         async Task<TResponse> AskAsync(BrokerConnection connection, CancellationToken token)
         {
+            using IDisposable? watch = isRead ? null : Watch(new BrokerNode(-1, connection.Address), key);
             TResponse response = await SendAsync<TResponse>(connection, key, request, short.MaxValue, token).Stay();
             _recent = connection;
             return response;
@@ -109,6 +105,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         short highestVersion = short.MaxValue)
         where TResponse : IMessage, new()
     {
+        using IDisposable? watch = Watch(broker, key);
         BrokerConnection connection = await metadata.ConnectAsync(connections, broker.Address, cancellationToken).Stay();
         return await SendAsync<TResponse>(connection, key, request, highestVersion, cancellationToken).Stay();
     }
@@ -117,6 +114,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     public async Task<(ResponseFrame Frame, short Version)> SendForFrameAsync(
         BrokerNode broker, ApiKey key, IMessage request, short highestVersion, CancellationToken cancellationToken)
     {
+        using IDisposable? watch = Watch(broker, key);
         BrokerConnection connection = await metadata.ConnectAsync(connections, broker.Address, cancellationToken).Stay();
         short version = connection.Versions.Choose(key, highestVersion, connection.Address);
         var frame = new RequestFrame(key, version, runtime.Settings.ClientId);
@@ -136,7 +134,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             Topics = names is null ? null : [.. names.Select(static name => new MetadataRequestTopic { Name = name })],
             AllowAutoTopicCreation = false,
         };
-        return Remember(await SendToAnyAsync<MetadataResponse>(ApiKey.Metadata, request, cancellationToken).Stay());
+        return metadata.LearnNodes(await SendToAnyAsync<MetadataResponse>(ApiKey.Metadata, request, cancellationToken).Stay());
     }
 
     /// <summary>Returns the brokers that are running.</summary>
@@ -165,8 +163,17 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     public async Task<Routes<TopicPartition>> FindLeadersAsync(
         IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
     {
-        IEnumerable<string> topics = partitions.Select(static one => one.Topic).Distinct();
-        return Responsibilities.ReadLeaders(await FindTopicsAsync(topics, cancellationToken).Stay(), partitions);
+        HashSet<string> topics = [.. partitions.Select(static one => one.Topic)];
+        MetadataResponse response = await FindTopicsAsync(topics, cancellationToken).Stay();
+        Routes<TopicPartition> routes = Responsibilities.ReadLeaders(response, partitions);
+        routes.IsReplacedAsync = async (leader, led, token) =>
+        {
+            // The first response has the epochs, which tell whether the second comes from a broker that is behind.
+            ClusterView before = MetadataReader.Read(ClusterView.Empty, response, topics);
+            ClusterView now = MetadataReader.Read(before, await FindTopicsAsync(topics, token).Stay(), topics);
+            return new ReplicaRole(metadata, leader.Address, led) { IsRepeatable = true }.IsReplacedIn(now);
+        };
+        return routes;
     }
 
     /// <summary>Returns the coordinators of groups.</summary>
@@ -179,24 +186,46 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     {
         foreach (string id in ids) ArgumentNullException.ThrowIfNull(id);
         sbyte type = (sbyte)(ofTransactions ? 1 : 0);
-        var routes = new Routes<string>();
+        var routes = new Routes<string>
+        {
+            IsReplacedAsync = async (coordinator, coordinated, token) =>
+                (await FindCoordinatorsAsync(coordinated, ofTransactions, token).Stay()).ByBroker.Keys.Any(now => now != coordinator),
+        };
         IEnumerable<string> open = ids;
         while (open.FirstOrDefault() is { } first)
         {
             // Older brokers take one id at a time.
-            bool isAll = false;
             FindCoordinatorResponse response = await SendToAnyAsync<FindCoordinatorResponse>(ApiKey.FindCoordinator, Ask, cancellationToken)
                 .Stay();
             Responsibilities.ReadCoordinators(response, first, routes, ofTransactions ? "transactional id" : "group");
-            open = isAll ? [] : open.Skip(1);
+            open = response.Coordinators.Count > 0 ? [] : open.Skip(1);
 
-            FindCoordinatorRequest Ask(short version)
-            {
-                isAll = version > OneCoordinatorVersion;
-                return isAll ? new() { KeyType = type, CoordinatorKeys = [.. open] } : new() { KeyType = type, Key = first };
-            }
+            FindCoordinatorRequest Ask(short version) => version > OneCoordinatorVersion
+                ? new() { KeyType = type, CoordinatorKeys = [.. open] }
+                : new() { KeyType = type, Key = first };
         }
         return routes;
+    }
+
+    /// <summary>Returns true if a request changes nothing, so that several brokers may have it at once.</summary>
+    private static bool OnlyReads(ApiKey key) =>
+        key is ApiKey.Metadata or ApiKey.FindCoordinator or ApiKey.ApiVersions or ApiKey.Fetch or ApiKey.OffsetFetch
+        || key.ToString().Contains("Describe", StringComparison.Ordinal)
+        || key.ToString().StartsWith("List", StringComparison.Ordinal);
+
+    /// <summary>
+    /// Watches a request to one node. A node without a role is replaced when the cluster no longer lists it. Nothing can be said about an
+    /// address that the cluster has never listed, such as that of a load balancer.
+    /// </summary>
+    private IDisposable? Watch(BrokerNode node, ApiKey key)
+    {
+        ClusterView known = metadata.Nodes;
+        if (known.HasOnly(node.Address)) return null;
+        if (node.IsReplacedAsync is null && !known.Brokers.Values.Contains(node.Address)) return null;
+        return metadata.LateResponses.Begin(connections, node.Address, new BrokerRole(OnlyReads(key), node.IsReplacedAsync ?? IsGoneAsync));
+
+        async Task<bool> IsGoneAsync(CancellationToken token) =>
+            !(await FindBrokersAsync(token).Stay()).Values.Any(broker => broker.Address == node.Address);
     }
 
     /// <summary>Returns the nodes that this client talks to, and which of them takes requests for the controller.</summary>
@@ -207,7 +236,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             ApiKey.DescribeCluster, static _ => new DescribeClusterRequest { EndpointType = ControllerEndpoints }, cancellationToken)
             .Stay();
         AdminErrors.OfBroker("find the controllers", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
-        return Remember(new MetadataResponse
+        return metadata.LearnNodes(new MetadataResponse
         {
             ControllerId = response.ControllerId,
             Brokers =
@@ -216,17 +245,6 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
                     static one => new MetadataResponseBroker { NodeId = one.BrokerId, Host = one.Host, Port = one.Port }),
             ],
         });
-    }
-
-    private MetadataResponse Remember(MetadataResponse response)
-    {
-        MetadataReader.RemoveUseless(response);
-        runtime.Nodes.Learn(response);
-        _known = new ClusterView
-        {
-            Brokers = response.Brokers.ToFrozenDictionary(static one => one.NodeId, static one => new BrokerAddress(one.Host, one.Port)),
-        };
-        return response;
     }
 
     private async Task<TResponse> SendAsync<TResponse>(

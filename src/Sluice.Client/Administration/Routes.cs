@@ -11,6 +11,9 @@ internal sealed class Routes<TItem> where TItem : notnull
     /// <summary>The items without a responsible broker.</summary>
     public IReadOnlyDictionary<TItem, Error> Failures => _failures;
 
+    /// <summary>Asks the cluster whether a broker is no longer responsible for its items. Null if that can't change.</summary>
+    public Func<BrokerNode, IReadOnlyList<TItem>, CancellationToken, Task<bool>>? IsReplacedAsync { get; set; }
+
     public void Add(TItem item, BrokerNode broker)
     {
         if (_byBroker.TryGetValue(broker, out List<TItem>? items)) items.Add(item);
@@ -24,7 +27,9 @@ internal sealed class Routes<TItem> where TItem : notnull
     public BrokerNode Single()
     {
         if (_failures.Values.FirstOrDefault() is { } error) throw error.ToException();
-        return _byBroker.Count > 0 ? _byBroker.Keys.First() : throw AdminErrors.IncompleteResponse(nameof(ApiKey.FindCoordinator));
+        return _byBroker.Count > 0
+            ? WithRole(_byBroker.Keys.First())
+            : throw AdminErrors.IncompleteResponse(nameof(ApiKey.FindCoordinator));
     }
 
     /// <summary>Sends a request to each broker at the same time. What one of them fails to do doesn't concern the others.</summary>
@@ -46,7 +51,7 @@ internal sealed class Routes<TItem> where TItem : notnull
         {
             try
             {
-                return await send(broker, items).Stay();
+                return await send(WithRole(broker), items).Stay();
             }
             catch (KafkaException failure)
             {
@@ -59,4 +64,8 @@ internal sealed class Routes<TItem> where TItem : notnull
             }
         }
     }
+
+    private BrokerNode WithRole(BrokerNode broker) => IsReplacedAsync is { } ask
+        ? broker with { IsReplacedAsync = token => ask(broker, _byBroker[broker], token) }
+        : broker;
 }

@@ -32,6 +32,19 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
         return slot.Connection is { IsOpen: true } open ? new(open) : OpenAsync(slot, cancellationToken);
     }
 
+    /// <summary>
+    /// Lets all calls fail that wait for a broker, for a response or for the connection. Returns false if none does. Only the client's
+    /// thread may call it.
+    /// </summary>
+    public bool TryLeave(BrokerAddress address, KafkaException reason)
+    {
+        if (!_slots.TryGetValue(address, out Slot? slot)) return false;
+        if (slot.Connection is { IsOpen: true, IsIdle: false } connection) connection.End(reason);
+        else if (slot.GiveUp is { } giveUp) giveUp(reason);
+        else return false;
+        return true;
+    }
+
     public async ValueTask DisposeAsync()
     {
         _disposal.CancelWithoutPool();
@@ -81,7 +94,7 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
         if (_slots.Count > MaxBrokers) await ForgetOneAsync(slot).Stay();
         try
         {
-            BrokerConnection opened = await _opener.OpenAsync(slot.Address, cancellationToken).Stay();
+            BrokerConnection opened = await ConnectAsync(slot, cancellationToken).Stay();
             slot.OnAttempt(runtime.Time.GetTimestamp(), null);
             return slot.Connection = opened;
         }
@@ -94,6 +107,29 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
             _log.ConnectingFailed(failure.Message, slot.Failures);
             runtime.OnConnectingFailed?.Invoke(failure.Error);
             throw;
+        }
+    }
+
+    private async Task<BrokerConnection> ConnectAsync(Slot slot, CancellationToken cancellationToken)
+    {
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        KafkaException? givenUp = null;
+        slot.GiveUp = reason =>
+        {
+            givenUp = reason;
+            attempt.CancelWithoutPool();
+        };
+        try
+        {
+            return await _opener.OpenAsync(slot.Address, attempt.Token).Stay();
+        }
+        catch (OperationCanceledException) when (givenUp is not null)
+        {
+            throw givenUp;
+        }
+        finally
+        {
+            slot.GiveUp = null;
         }
     }
 
@@ -123,6 +159,9 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
         public volatile KafkaException? Failure;
 
         public BrokerAddress Address => address;
+
+        /// <summary>Lets the attempt to connect fail, while one is under way.</summary>
+        public Action<KafkaException>? GiveUp { get; set; }
 
         /// <summary>The attempts to connect since a connection was of use.</summary>
         public int Failures { get; set; }

@@ -29,6 +29,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     public ExpectedNodes Nodes { get; } = new();
 
+    public SuspectBrokers Suspects { get; } = new(Time);
+
     public BootstrapNames BootstrapNames { get; } = new();
 
     public TracingOptions Tracing { get; init; } = new();

@@ -44,6 +44,7 @@ internal sealed class BrokerFetcher(
     {
         try
         {
+            using IDisposable watch = Watch(address, fetches);
             BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
             // With its id, a topic can't be taken for a new one with the same name, in which the offset means something else.
             bool hasIds = fetches.TrueForAll(static one => !one.TopicId.IsZero);
@@ -94,6 +95,20 @@ internal sealed class BrokerFetcher(
             _isBusy = false;
             assignment.Changed.Set();
         }
+    }
+
+    private IDisposable Watch(BrokerAddress address, List<PlannedFetch> fetches)
+    {
+        ClusterView view = metadata.View;
+        var role = new ReplicaRole(metadata, address, FindPartitions(isLeader: true))
+        {
+            Followed = FindPartitions(isLeader: false),
+            IsRepeatable = true,
+        };
+        return metadata.LateResponses.Begin(connections, address, role, settings.FetchMaxWait);
+
+        IEnumerable<TopicPartition> FindPartitions(bool isLeader) =>
+            from fetch in fetches where (view.FindBroker(fetch.LeaderId) == address) == isLeader select fetch.Partition.Id;
     }
 
     /// <summary>Leaves out the first failure in a row, because brokers end sessions and idle connections all the time.</summary>

@@ -37,6 +37,8 @@ internal sealed class OffsetLookup(ConsumerSettings settings, ClusterMetadata me
     private async Task<List<FoundOffset>> ListAsync(int nodeId, OffsetQuery[] queries, CancellationToken cancellationToken)
     {
         BrokerAddress address = await metadata.FindBrokerAsync(nodeId, cancellationToken).Stay();
+        var role = new ReplicaRole(metadata, address, queries.Select(static query => query.Partition)) { IsRepeatable = true };
+        using IDisposable watch = metadata.LateResponses.Begin(connections, address, role);
         BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
         var request = new ListOffsetsRequest
         {

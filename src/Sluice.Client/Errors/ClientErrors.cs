@@ -43,6 +43,12 @@ internal static class ClientErrors
         $"{address} did not respond in time. Check that the broker isn't overloaded or cut off, or raise request.timeout.ms.",
         IsRetriable: true));
 
+    public static KafkaException Replaced(BrokerAddress address) => new(new Error(
+        ErrorCode.RequestTimedOut,
+        "SLU1017",
+        $"{address} is late, and the cluster has given its work to another broker. The client has stopped waiting for it.",
+        IsRetriable: true));
+
     public static KafkaException InvalidResponse(BrokerAddress address, ApiKey key, Exception cause) => new(
         new Error(
             ErrorCode.NetworkException, "SLU1008", $"{address} sent an invalid response to {key}: {cause.Message}", IsRetriable: true),

@@ -1,10 +1,11 @@
 using Sluice.Connections;
-using Sluice.Consuming.Groups;
-using Sluice.Logins;
 
 namespace Sluice.Metadata;
 
-/// <summary>Sends a request that every broker can handle: to the known ones in a random order, then to those of the settings.</summary>
+/// <summary>
+/// Sends a request that every broker can handle: to the known ones in a random order, then to those of the settings. The next broker is
+/// tried when one has failed, and also when one is late. The first response counts.
+/// </summary>
 internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connections)
 {
     /// <summary>
@@ -12,79 +13,124 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
     /// </summary>
     internal const int MaxKnown = 4;
 
+    /// <summary>The broker to try first, unless it was late a moment ago.</summary>
+    public BrokerAddress? Preferred { get; init; }
+
+    /// <summary>False if two brokers must not have the request at the same time. Then only the attempts to connect overlap.</summary>
+    public bool IsRepeatable { get; init; } = true;
+
     /// <exception cref="BrokerUnreachableException">No broker responded.</exception>
     public async Task<TResponse> RequestAsync<TResponse>(
         ClusterView view, Func<BrokerConnection, CancellationToken, Task<TResponse>> request, CancellationToken cancellationToken)
     {
-        var failures = new Dictionary<string, string>();
-        KafkaException? refusal = null;
-        List<BrokerAddress> misrouted = [];
-        foreach (BrokerAddress address in ListAddresses(view, misrouted, wasReached: () => refusal is not null))
+        var call = new Call<TResponse>(request, new FailedAttempts(runtime), IsRepeatable ? null : new Turn());
+        if (await RaceAsync(call, ListAddresses(view), cancellationToken).Stay() is { } answer) return answer.Response;
+
+        // No node of the known cluster has responded, so the client begins again with whatever its settings lead to now.
+        foreach (BrokerAddress stranger in call.Failures.FindStrangers())
         {
-            try
-            {
-                TResponse response = await RequestAsync(address, request, cancellationToken).Stay();
-                runtime.BootstrapNames.OnAttempt(failure: null);
-                return response;
-            }
-            catch (KafkaException failure) when (failure.IsRetriable)
-            {
-                runtime.BootstrapNames.OnAttempt(failure);
-                if (failure.Error.Id == ClientErrors.MisroutedId) misrouted.Add(address);
-                failures[address.ToString()] = failure.Error.Reason;
-                if (LoginErrors.IsProviderOutage(failure.Error))
-                    refusal ??= new BrokerUnreachableException(failure.Error) { Attempts = failures };
-                if (GroupErrors.ConcernsCoordinator(failure.Error.Code)) refusal ??= failure; // this broker was reached
-            }
-            catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
-            {
-                refusal = failure; // while a cluster is upgraded, its brokers have different versions
-            }
-            catch (KafkaException failure) when (LoginErrors.ConcernsOneBroker(failure.Error))
-            {
-                refusal = failure;
-            }
+            runtime.Nodes.Forget(stranger);
+            if (await RaceAsync(call, new([stranger]), cancellationToken).Stay() is { } first) return first.Response;
         }
-        if (refusal is null && runtime.BootstrapNames.AreOverdue(runtime.Settings.ResolveTimeout, runtime.Uptime))
-            throw ClientErrors.Unresolved(failures.Values);
-        throw refusal ?? ClientErrors.Unreachable(failures, runtime.Settings.UsesControllers);
+        throw call.Failures.ToException();
+    }
+
+    /// <summary>Returns null if all brokers have failed.</summary>
+    private async Task<Answer<TResponse>?> RaceAsync<TResponse>(
+        Call<TResponse> call, Queue<BrokerAddress> untried, CancellationToken cancellationToken)
+    {
+        using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var running = new List<(BrokerAddress Address, Task<Answer<TResponse>?> Attempt)>();
+        TimeSpan patience = LateResponses.Patience;
+        try
+        {
+            while (untried.Count > 0 || running.Count > 0)
+            {
+                bool maySend = call.Sending is not { IsTaken: true };
+                if (maySend && untried.TryDequeue(out BrokerAddress next)) running.Add((next, TryAsync(call, next, race.Token)));
+                Task anyEnd = Task.WhenAny(running.Select(static entry => entry.Attempt));
+                await (untried.Count == 0 ? anyEnd : anyEnd.WaitAsync(patience, runtime.Time, CancellationToken.None)).StayQuietly();
+                int ended = running.FindIndex(static entry => entry.Attempt.IsCompleted);
+                if (ended < 0)
+                {
+                    foreach ((BrokerAddress late, _) in running) runtime.Suspects.Add(late);
+                    // If all brokers are slow, asking more of them makes it worse.
+                    patience = Durations.Min(patience * 2, Durations.Max(patience, runtime.Settings.RequestTimeout));
+                    continue;
+                }
+                if (await running[ended].Attempt.Stay() is { } answer) return answer;
+                running.RemoveAt(ended);
+            }
+            return null;
+        }
+        finally
+        {
+            race.CancelWithoutPool();
+            foreach ((_, Task attempt) in running) attempt.Ignore();
+        }
+    }
+
+    /// <summary>Returns null if another broker should be tried.</summary>
+    private async Task<Answer<TResponse>?> TryAsync<TResponse>(
+        Call<TResponse> call, BrokerAddress address, CancellationToken cancellationToken)
+    {
+        Turn? taken = null;
+        try
+        {
+            BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
+            if (call.Sending is { } turn)
+            {
+                await turn.WaitAsync(cancellationToken).Stay();
+                taken = turn; // it is only passed on after a failure, so that nobody sends after the response
+            }
+            TResponse response = await SendAsync(connection, call.Request, cancellationToken).Stay();
+            runtime.BootstrapNames.OnAttempt(failure: null);
+            runtime.Suspects.Remove(address);
+            return new Answer<TResponse>(response);
+        }
+        catch (KafkaException failure)
+        {
+            if (!call.Failures.TryAdd(address, failure)) throw;
+            taken?.Release();
+            return null;
+        }
     }
 
     /// <summary>Brokers close idle connections at any moment, so the loss of an old one says nothing about its broker.</summary>
-    private async Task<TResponse> RequestAsync<TResponse>(
-        BrokerAddress address, Func<BrokerConnection, CancellationToken, Task<TResponse>> request, CancellationToken cancellationToken)
+    private async Task<TResponse> SendAsync<TResponse>(
+        BrokerConnection connection, Func<BrokerConnection, CancellationToken, Task<TResponse>> request, CancellationToken token)
     {
-        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
         bool isOld = connection.HasServed;
         try
         {
-            return await request(connection, cancellationToken).Stay();
+            return await request(connection, token).Stay();
         }
         catch (KafkaException failure) when (isOld && failure.Error.Code == ErrorCode.NetworkException)
         {
-            connection = await connections.GetAsync(address, cancellationToken).Stay();
-            return await request(connection, cancellationToken).Stay();
+            connection = await connections.GetAsync(connection.Address, token).Stay();
+            return await request(connection, token).Stay();
         }
     }
 
-    /// <summary>If no node of the known cluster has responded, the client begins again with whatever its settings lead to now.</summary>
-    private IEnumerable<BrokerAddress> ListAddresses(ClusterView view, List<BrokerAddress> misrouted, Func<bool> wasReached)
-    {
-        foreach (BrokerAddress address in Choose(view).Concat(runtime.BootstrapServers).Distinct()) yield return address;
-        if (wasReached()) yield break;
-        foreach (BrokerAddress address in runtime.BootstrapServers.Where(misrouted.Contains))
-        {
-            runtime.Nodes.Forget(address);
-            yield return address;
-        }
-    }
-
-    private BrokerAddress[] Choose(ClusterView view)
+    private Queue<BrokerAddress> ListAddresses(ClusterView view)
     {
         BrokerAddress[] known = [.. view.Brokers.Values];
 #pragma warning disable CA5394 // The order only spreads the load.
         Random.Shared.Shuffle(known);
 #pragma warning restore CA5394
-        return [.. known.OrderBy(connections.IsDoubtful).Take(MaxKnown)];
+        SuspectBrokers suspects = runtime.Suspects;
+        BrokerAddress[] first = Preferred is { } preferred && suspects.FindLastLate(preferred) is null ? [preferred] : [];
+        return new(first
+            .Concat(known.OrderBy(connections.IsDoubtful).ThenBy(suspects.FindLastLate).Take(MaxKnown))
+            .Concat(runtime.BootstrapServers.OrderBy(suspects.FindLastLate))
+            .Distinct());
     }
+
+    /// <param name="Request">Sends the request and waits for its response.</param>
+    /// <param name="Failures">What has gone wrong so far.</param>
+    /// <param name="Sending">Held by the attempt that has sent a request that is not repeatable.</param>
+    private sealed record Call<TResponse>(
+        Func<BrokerConnection, CancellationToken, Task<TResponse>> Request, FailedAttempts Failures, Turn? Sending);
+
+    private sealed record Answer<TResponse>(TResponse Response);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Sluice.Administration;
 using Sluice.Connections;
 using Sluice.Protocol.Messages;
@@ -27,9 +28,16 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     private long _requests;
     private int _failures;
     private volatile ClusterView _view = ClusterView.Empty;
+    private volatile ClusterView _nodes = ClusterView.Empty;
     private volatile MetadataHealth _health = new();
 
     public ClusterView View => _view;
+
+    /// <summary>Only the nodes, from the last response to any part of the client. These can be asked when another one is silent.</summary>
+    public ClusterView Nodes => _nodes;
+
+    /// <summary>Watches the requests to leaders and coordinators.</summary>
+    public LateResponses LateResponses { get; } = new(runtime);
 
     public MetadataHealth Health => _health;
 
@@ -37,7 +45,11 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     public long LastRefresh => Volatile.Read(ref _lastResponse);
 
     /// <summary>Ends the requests. The source isn't disposed, because loops can still ask for something.</summary>
-    public void Dispose() => _disposal.CancelWithoutPool();
+    public void Dispose()
+    {
+        LateResponses.Dispose();
+        _disposal.CancelWithoutPool();
+    }
 
     /// <summary>
     /// Asks for a topic, because what is known of it may be of any age. Waits until it has partitions, because it may just be created.
@@ -174,16 +186,28 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
             Topics = topics is null ? null : [.. topics.Select(static name => new MetadataRequestTopic { Name = name })],
             AllowAutoTopicCreation = createsTopics,
         };
-        MetadataResponse response = await new AnyBroker(runtime, connections).RequestAsync(_view, SendAsync, cancellationToken).Stay();
-        MetadataReader.RemoveUseless(response);
-        runtime.Nodes.Learn(response);
-        return response;
+        MetadataResponse response = await new AnyBroker(runtime, connections).RequestAsync(_nodes, SendAsync, cancellationToken).Stay();
+        return LearnNodes(response);
 
         Task<MetadataResponse> SendAsync(BrokerConnection connection, CancellationToken token) =>
             createsTopics || connection.Versions.Has(ApiKey.Metadata, OptionalCreationVersion)
                 ? connection.RequestAsync<MetadataResponse>(
                     ApiKey.Metadata, request, runtime.Settings.ClientId, runtime.Settings.RequestTimeout, token)
                 : throw ClientErrors.UnsupportedApi(connection.Address, ApiKey.Metadata);
+    }
+
+    /// <summary>Remembers the nodes of a response, and returns it without anything useless.</summary>
+    public MetadataResponse LearnNodes(MetadataResponse response)
+    {
+        MetadataReader.RemoveUseless(response);
+        runtime.Nodes.Learn(response);
+        if (response.Brokers.Count == 0) return response;
+        _nodes = new ClusterView
+        {
+            Brokers = response.Brokers.ToFrozenDictionary(
+                static node => node.NodeId, static node => new BrokerAddress(node.Host, node.Port)),
+        };
+        return response;
     }
 
     /// <summary>A request creates all of its topics or none. So those that are missing and may be created get a second one.</summary>

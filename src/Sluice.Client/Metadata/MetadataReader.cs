@@ -37,16 +37,22 @@ internal static class MetadataReader
     {
         var topics = new Dictionary<string, TopicView>(known.Topics, StringComparer.Ordinal);
         var racks = response.Brokers.ToDictionary(static broker => broker.NodeId, static broker => broker.Rack);
+        var brokers = response.Brokers.ToDictionary(static one => one.NodeId, static one => new BrokerAddress(one.Host, one.Port));
         foreach (MetadataResponseTopic topic in response.Topics)
         {
-            if (topic.Name is not null && wanted.Contains(topic.Name))
-                topics[topic.Name] = Read(topic, known.Topics.GetValueOrDefault(topic.Name)) with { Racks = racks };
+            if (topic.Name is null || !wanted.Contains(topic.Name)) continue;
+            TopicView view = topics[topic.Name] = Read(topic, known.Topics.GetValueOrDefault(topic.Name)) with { Racks = racks };
+            // A broker that is behind may not even know the later leader.
+            foreach (PartitionView kept in view.Partitions.Where(static partition => partition.Doubts > 0))
+            {
+                if (known.FindBroker(kept.LeaderId) is { } address) brokers.TryAdd(kept.LeaderId, address);
+            }
         }
         return new ClusterView
         {
             ClusterId = response.ClusterId ?? known.ClusterId,
             ControllerId = response.ControllerId,
-            Brokers = response.Brokers.ToFrozenDictionary(static one => one.NodeId, static one => new BrokerAddress(one.Host, one.Port)),
+            Brokers = brokers.ToFrozenDictionary(),
             Topics = topics.ToFrozenDictionary(StringComparer.Ordinal),
         };
     }
@@ -60,16 +66,21 @@ internal static class MetadataReader
         if (isIncomplete) return new TopicView(topic.Name!, topic.TopicId, ErrorCode.LeaderNotAvailable, []);
         var partitions = new PartitionView[count];
         Array.Fill(partitions, new PartitionView(-1, -1));
+        var inSync = new List<int>?[count];
         bool isSame = known is not null && known.Id == topic.TopicId;
         foreach (MetadataResponsePartition one in topic.Partitions)
         {
             if (one.PartitionIndex < 0) continue;
+            inSync[one.PartitionIndex] = one.IsrNodes;
             var partition = new PartitionView(one.LeaderId, one.LeaderEpoch);
             partitions[one.PartitionIndex] = isSame && one.PartitionIndex < known!.Partitions.Count
                 ? Choose(known.Partitions[one.PartitionIndex], partition)
                 : partition;
         }
-        return new TopicView(topic.Name!, topic.TopicId, count > 0 ? ErrorCode.None : error, partitions, topic.IsInternal);
+        return new TopicView(topic.Name!, topic.TopicId, count > 0 ? ErrorCode.None : error, partitions, topic.IsInternal)
+        {
+            InSyncReplicas = inSync,
+        };
     }
 
     private static PartitionView Choose(PartitionView known, PartitionView told) =>

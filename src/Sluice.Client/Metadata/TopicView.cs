@@ -10,4 +10,7 @@ internal sealed record TopicView(string Name, Uuid Id, ErrorCode Error, IReadOnl
 {
     /// <summary>The racks of the brokers by their ids, from the same response as the leaders.</summary>
     public IReadOnlyDictionary<int, string?>? Racks { get; init; }
+
+    /// <summary>The brokers with in-sync replicas, in the order of the partitions.</summary>
+    public IReadOnlyList<List<int>?> InSyncReplicas { get; init; } = [];
 }

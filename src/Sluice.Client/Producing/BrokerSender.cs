@@ -1,5 +1,6 @@
 using Sluice.Configuration;
 using Sluice.Connections;
+using Sluice.Metadata;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Messages;
 
@@ -10,7 +11,13 @@ namespace Sluice.Producing;
 /// loop calls the methods; what runs in the background only sets the signal when the broker can take more.
 /// </summary>
 internal sealed class BrokerSender(
-    int nodeId, ProducerSettings settings, ClientRuntime runtime, BrokerConnections connections, BatchOutcomes outcomes, AsyncSignal signal)
+    int nodeId,
+    ProducerSettings settings,
+    ClientRuntime runtime,
+    ClusterMetadata metadata,
+    BrokerConnections connections,
+    BatchOutcomes outcomes,
+    AsyncSignal signal)
 {
     /// <summary>Compressing so many bytes takes about as long as waking another thread for it.</summary>
     private const int MaxCompressedInline = 16 * 1024;
@@ -69,6 +76,7 @@ internal sealed class BrokerSender(
         try
         {
             await runtime.Thread.Yield(); // the sender goes on with other brokers
+            using IDisposable watch = Watch(address, batches);
             Task<ResponseFrame>? response = null;
             RequestFrame? request = null;
             BrokerConnection connection;
@@ -120,6 +128,14 @@ internal sealed class BrokerSender(
             Interlocked.Decrement(ref _underWay);
             signal.Set();
         }
+    }
+
+    /// <summary>Without idempotence, the batches of partitions that the broker still leads would be written twice.</summary>
+    private IDisposable Watch(BrokerAddress address, List<ProducerBatch> batches)
+    {
+        IEnumerable<TopicPartition> led = batches.Select(static batch => new TopicPartition(batch.Partition.Topic, batch.Partition.Index));
+        var role = new ReplicaRole(metadata, address, led) { IsRepeatable = settings.IsIdempotent };
+        return metadata.LateResponses.Begin(connections, address, role);
     }
 
     /// <summary>Spare threads compress large requests, so that several brokers can use several processors.</summary>

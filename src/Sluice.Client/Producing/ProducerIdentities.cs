@@ -78,7 +78,7 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
     }
 
     private Task<InitProducerIdResponse> RequestAsync(CancellationToken cancellationToken) => _anyBroker.RequestAsync(
-        metadata.View,
+        metadata.Nodes,
         async (connection, token) =>
         {
             var request = new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue };

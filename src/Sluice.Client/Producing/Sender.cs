@@ -218,7 +218,7 @@ internal sealed class Sender : IAsyncDisposable
         }
         if (!_brokers.TryGetValue(leader, out BrokerSender? broker))
         {
-            broker = new BrokerSender(leader, _settings, _runtime, _connections, _outcomes, _records.Signal);
+            broker = new BrokerSender(leader, _settings, _runtime, _metadata, _connections, _outcomes, _records.Signal);
             _brokers[leader] = broker;
         }
         if (broker.MutedUntil > now) return broker.MutedUntil;

@@ -33,6 +33,8 @@ internal sealed class ShareBroker
 
     public ShareOutbox Outbox { get; }
 
+    public IReadOnlyList<SharedPartition> Partitions => _partitions;
+
     private TimeSpan LockDuration => _context.Inbox.LockDuration ?? UsualLockDuration;
 
     public void Assign(SharedPartition[] partitions)
@@ -80,7 +82,7 @@ internal sealed class ShareBroker
     {
         try
         {
-            _session = new ShareSession(_context, await _fetcher.ConnectAsync(_id, closing).Stay());
+            _session = new ShareSession(_context, _fetcher, await _fetcher.ConnectAsync(_id, _partitions, closing).Stay());
         }
 #pragma warning disable CA1031 // The application gets what it must know.
         catch (Exception failure)

@@ -38,10 +38,28 @@ internal sealed class ShareFetcher(ShareContext context, ClusterMetadata metadat
 
     public Task FlushAsync() => Task.WhenAll(_brokers.Select(static one => one.Value.Outbox.FlushAsync()));
 
-    public async Task<BrokerConnection> ConnectAsync(int broker, CancellationToken cancellationToken)
+    public async Task<BrokerConnection> ConnectAsync(int broker, SharedPartition[] partitions, CancellationToken cancellationToken)
     {
         BrokerAddress address = await metadata.FindBrokerAsync(broker, cancellationToken).Stay();
+        using IDisposable watch = Watch(address, partitions, TimeSpan.Zero);
         return await _connections.GetAsync(address, cancellationToken).Stay();
+    }
+
+    /// <summary>
+    /// Watches a request of a session. Its end would release the records of all partitions, so it stays while the broker leads one of them.
+    /// The others go to the loops of their new leaders meanwhile.
+    /// </summary>
+    public IDisposable Watch(BrokerAddress address, IEnumerable<SharedPartition> partitions, TimeSpan wait)
+    {
+        var leader = new ReplicaRole(metadata, address, partitions.Select(static partition => partition.Name)) { IsRepeatable = false };
+        return metadata.LateResponses.Begin(_connections, address, new BrokerRole(isRepeatable: false, IsReplacedAsync), wait);
+
+        async Task<bool> IsReplacedAsync(CancellationToken cancellationToken)
+        {
+            bool isReplaced = await leader.IsReplacedAsync(cancellationToken).Stay();
+            if (_brokers.Any(broker => broker.Value.Partitions.Any(partition => FindLeader(partition) != broker.Key))) FindLeaders();
+            return isReplaced;
+        }
     }
 
     /// <summary>Runs until the consumer closes and all sessions have ended.</summary>

@@ -7,7 +7,7 @@ namespace Sluice.Sharing;
 /// A share session with one broker, for one request at a time. It ends with its connection, and the broker then releases its records. So a
 /// request is never repeated: after a failure there is a new session.
 /// </summary>
-internal sealed class ShareSession(ShareContext context, BrokerConnection connection)
+internal sealed class ShareSession(ShareContext context, ShareFetcher fetcher, BrokerConnection connection)
 {
     private const short RenewVersion = 2; // it has record_limit too
     private const int FinalEpoch = -1;
@@ -31,6 +31,7 @@ internal sealed class ShareSession(ShareContext context, BrokerConnection connec
     {
         if (context.Settings.AcquireMode == ShareAcquireMode.RecordLimit && !CanRenew)
             throw ShareErrors.Refused(context.GroupId, ErrorCode.UnsupportedVersion, "The broker lacks share.acquire.mode=record_limit.");
+        using IDisposable watch = fetcher.Watch(connection.Address, _partitions.Concat(plan.Partitions), plan.Wait);
         ShareFetchResponse response = await connection.RequestAsync<ShareFetchResponse>(
             ApiKey.ShareFetch, CreateFetch(plan, acks), context.Settings.ClientId, context.Settings.RequestTimeout + plan.Wait, default)
             .Stay();
@@ -68,6 +69,8 @@ internal sealed class ShareSession(ShareContext context, BrokerConnection connec
                 request.Topics[^1].Partitions.Add(partition);
             }
         }
+        using IDisposable watch =
+            fetcher.Watch(connection.Address, _partitions.Concat(acks.Select(static ack => ack.Partition)), TimeSpan.Zero);
         ShareAcknowledgeResponse response = await connection.RequestAsync<ShareAcknowledgeResponse>(
             ApiKey.ShareAcknowledge, request, context.Settings.ClientId, context.Settings.RequestTimeout, default).Stay();
         OnResponse(response.ErrorCode, response.ErrorMessage, response.AcquisitionLockTimeoutMs);

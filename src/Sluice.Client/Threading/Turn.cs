@@ -7,6 +7,8 @@ internal sealed class Turn
     private readonly Queue<Promise> _waiting = new();
     private bool _isTaken;
 
+    public bool IsTaken => Volatile.Read(ref _isTaken);
+
     public bool TryTake()
     {
         lock (_lock) return !_isTaken && (_isTaken = true);

@@ -15,6 +15,12 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
 {
     private const short BatchVersion = 4; // of FindCoordinator: it has a list of keys
 
+    /// <summary>
+    /// The default of <c>group.initial.rebalance.delay.ms</c>. A rebalance can take minutes, but a member that waits for its first one
+    /// sends no heartbeats. So only asking tells it that the coordinator was replaced meanwhile.
+    /// </summary>
+    private static readonly TimeSpan UsualRebalance = TimeSpan.FromSeconds(3);
+
     private readonly BrokerConnections _connections = new(runtime);
     private readonly BrokerConnections _rebalanceConnections = new(runtime);
     private volatile Located? _located;
@@ -46,11 +52,14 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
     public async Task<TResponse> SendAsync<TResponse>(GroupRequest<TResponse> request, CancellationToken cancellationToken)
         where TResponse : Protocol.Wire.IMessage, new()
     {
-        BrokerConnections connections = request.Key is ApiKey.JoinGroup or ApiKey.SyncGroup ? _rebalanceConnections : _connections;
+        bool isRebalance = request.Key is ApiKey.JoinGroup or ApiKey.SyncGroup;
+        BrokerConnections connections = isRebalance ? _rebalanceConnections : _connections;
         Located located = _located ?? await FindAsync(cancellationToken).Stay();
         TResponse response;
         try
         {
+            TimeSpan wait = isRebalance ? UsualRebalance : TimeSpan.Zero;
+            using IDisposable watch = metadata.LateResponses.Begin(connections, located.Address, located.Role, wait);
             BrokerConnection connection = await metadata.ConnectAsync(connections, located.Address, cancellationToken).Stay();
             short version = connection.Versions.Choose(request.Key, request.HighestVersion, located.Address);
             response = await connection.RequestAsync<TResponse>(
@@ -80,6 +89,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
             Located located = _located ?? await FindAsync(token).Stay();
             try
             {
+                using IDisposable watch = metadata.LateResponses.Begin(_connections, located.Address, located.Role);
                 return (await metadata.ConnectAsync(_connections, located.Address, token).Stay()).Versions;
             }
             catch (KafkaException)
@@ -99,10 +109,21 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
 
     private void Forget(Located located) => Interlocked.CompareExchange(ref _located, null, located);
 
-    private async Task<Located> FindAsync(CancellationToken cancellationToken) =>
-        _located = await new AnyBroker(runtime, shared).RequestAsync(metadata.View, AskAsync, cancellationToken).Stay();
+    private async Task<Located> FindAsync(CancellationToken cancellationToken)
+    {
+        BrokerAddress address = await AskAnyBrokerAsync(cancellationToken).Stay();
+        // A consumer asks for its topics anyway, but a producer would know no other broker before its first record.
+        if (IsOfTransactions && metadata.Nodes.Brokers.Count == 0) metadata.RefreshInBackground();
+        return _located = new Located(address, new BrokerRole(isRepeatable: true, IsReplacedAsync));
 
-    private async Task<Located> AskAsync(BrokerConnection connection, CancellationToken cancellationToken)
+        async Task<bool> IsReplacedAsync(CancellationToken token) =>
+            !metadata.Nodes.HasOnly(address) && await AskAnyBrokerAsync(token).Stay() != address;
+    }
+
+    private Task<BrokerAddress> AskAnyBrokerAsync(CancellationToken cancellationToken) =>
+        new AnyBroker(runtime, shared).RequestAsync(metadata.Nodes, AskAsync, cancellationToken);
+
+    private async Task<BrokerAddress> AskAsync(BrokerConnection connection, CancellationToken cancellationToken)
     {
         short version = connection.Versions.Choose(ApiKey.FindCoordinator, short.MaxValue, connection.Address);
         var request = new FindCoordinatorRequest { KeyType = IsOfTransactions ? (sbyte)1 : (sbyte)0 };
@@ -115,8 +136,8 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
         if (error != ErrorCode.None && IsOfTransactions) throw TransactionErrors.Refused(groupId, ApiKey.FindCoordinator, error);
         if (error == ErrorCode.GroupAuthorizationFailed) throw GroupErrors.Refused(groupId, error, null);
         if (error != ErrorCode.None) throw ClientErrors.Refused(connection.Address, ApiKey.FindCoordinator, error);
-        return new Located(found is null ? new BrokerAddress(response.Host, response.Port) : new BrokerAddress(found.Host, found.Port));
+        return found is null ? new BrokerAddress(response.Host, response.Port) : new BrokerAddress(found.Host, found.Port);
     }
 
-    private sealed record Located(BrokerAddress Address);
+    private sealed record Located(BrokerAddress Address, IBrokerRole Role);
 }

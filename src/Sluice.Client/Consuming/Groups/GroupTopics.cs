@@ -71,7 +71,7 @@ internal sealed class GroupTopics(
             };
             MetadataResponse response = await retries.RunAsync(
                 token => new AnyBroker(runtime, connections).RequestAsync(
-                    metadata.View,
+                    metadata.Nodes,
                     (connection, end) => connection.Versions.Has(ApiKey.Metadata, VersionWithIds)
                         ? connection.RequestAsync<MetadataResponse>(
                             ApiKey.Metadata, request, settings.ClientId, settings.RequestTimeout, end)
