@@ -6,8 +6,9 @@ namespace Sluice.Chaos;
 /// </summary>
 internal static class NodeNetwork
 {
-    private const string Bridge = "sluice-chaos";
-    private const int Clients = 254;
+    public const string Bridge = "sluice-chaos";
+    public const int Clients = 254;
+
     private const int Nobody = 255;
 
     public static string AddressOf(int node) => $"10.222.9.{node}";

@@ -7,6 +7,7 @@ using Sluice.Scenarios.ExactlyOnce;
 using Sluice.Scenarios.Growth;
 using Sluice.Scenarios.Migration;
 using Sluice.Scenarios.Mirroring;
+using Sluice.Scenarios.Outages;
 using Sluice.Scenarios.Queues;
 using Sluice.Scenarios.Tiering;
 using Sluice.TestKit.Histories;
@@ -28,6 +29,7 @@ internal static class Program
         ["uploads", .. var options] => UploadCampaign.RunAsync(options),
         ["damage", .. var options] => DamageCampaign.RunAsync(options),
         ["grow", .. var options] => GrowCampaign.RunAsync(options),
+        ["outages", .. var options] => OutageCampaign.RunAsync(options),
         ["queue", .. var options] => QueueCampaign.RunAsync(options),
         ["mirror", .. var options] => MirrorCampaign.RunAsync(options),
         ["migrate", .. var options] => MigrationCampaign.RunAsync(options),

@@ -1,0 +1,109 @@
+namespace Sluice.Scenarios.Outages;
+
+/// <summary>The faults of <c>./campaign outages</c>.</summary>
+internal static class OutageFaults
+{
+    private const string Sometimes = "numgen random mod 100 < 30";
+    private const int LinkDownMs = 3_000;
+    private const int LinkUpMs = 2_000;
+
+    public static IReadOnlyList<OutageFault> All { get; } =
+    [
+        new("split", "S is cut from the other nodes, but not from clients", static cast => Cut(cast.Sick, cast.Others)),
+        new("silent", "All packets of S are dropped", static cast =>
+        {
+            cast.Sick.DropArriving("iifname eth0");
+            cast.Sick.DropLeaving();
+        }) { DropsClients = true },
+        new("broker-port-in", "The port for brokers of S is closed", static cast => Close(cast.Sick, OutageNode.BrokerPort))
+        {
+            NeedsBroker = true,
+        },
+        new("broker-port-out", "S can't reach the others' ports for brokers", static cast =>
+        {
+            foreach (OutageNode other in cast.Others) other.DropArriving($"ip saddr {cast.Sick.Address} tcp dport {OutageNode.BrokerPort}");
+        }) { NeedsBroker = true },
+        new("client-port", "The port for clients of S is closed", static cast => Close(cast.Sick, OutageNode.ClientPort))
+        {
+            NeedsBroker = true, DropsClients = true,
+        },
+        new("link", "One link is cut", static cast => Cut(cast.Sick, [cast.Peer])) { IsNamedIn = NamesAnEnd },
+        new("lossy", "One link loses 30 % of its packets", static cast => Cut(cast.Sick, [cast.Peer], Sometimes))
+        {
+            IsNamedIn = NamesAnEnd, LastsWhole = true,
+        },
+        new("flapping", "One link is down for 3 s and up for 2 s", FlapAsync) { IsNamedIn = NamesAnEnd, LastsWhole = true },
+        new("data-disk", "The data disk of S hangs", static cast => cast.Sick.Machine.SetDisk(DiskState.Hung, cast.Sick.DataDirectory))
+        {
+            NeedsBroker = true,
+        },
+        new("only-disk", "The only disk of S hangs", static cast => cast.Sick.Machine.SetDisk(DiskState.Hung, cast.Sick.Folder)),
+        new("fsync", "Only fsync hangs on S", static cast => cast.Sick.Machine.SetDisk(DiskState.FlushesHung, cast.Sick.Folder))
+        {
+            LastsWhole = true,
+        },
+        new("slow-disk", $"Each write of S takes {SickMachine.SlowDiskMs} ms",
+            static cast => cast.Sick.Machine.SetDisk(DiskState.Slow, cast.Sick.Folder)),
+        new("clock", "The clock of S is 30 days ahead", static cast => cast.Sick.Machine.SetClockAhead(TimeSpan.FromDays(30))),
+        new("kill", "S is killed", static cast => cast.Sick.Kill()),
+        new("no-quorum", "The quorum is lost, and all brokers run", static cast =>
+        {
+            foreach (OutageNode controller in cast.Cluster.Controllers) Close(controller, OutageNode.QuorumPort);
+        }) { IsNamedIn = static (_, _) => true, LastsWhole = true },
+        new("new-node", "A new node's port for brokers is closed", AddUnreachableBrokerAsync)
+        {
+            IsNamedIn = static (cast, problems) => HealthWatch.Names(problems, cast.Cluster.All.Count + 1)
+                && problems.Contains($"{OutageNode.BrokerPort}", StringComparison.Ordinal),
+            LastsWhole = true,
+        },
+    ];
+
+    private static bool NamesAnEnd(Cast cast, string problems) =>
+        HealthWatch.Names(problems, cast.Sick.Id) || HealthWatch.Names(problems, cast.Peer.Id);
+
+    private static void Close(OutageNode node, int port) => node.DropArriving($"tcp dport {port}");
+
+    private static void Cut(OutageNode node, IEnumerable<OutageNode> others, string condition = "")
+    {
+        node.DropArriving($"ip saddr {{ {string.Join(", ", others.Select(static other => other.Address))} }} {condition}");
+        foreach (OutageNode other in others) other.DropArriving($"ip saddr {node.Address} {condition}");
+    }
+
+    private static async Task<string?> FlapAsync(Cast cast, CancellationToken end)
+    {
+        while (!end.IsCancellationRequested)
+        {
+            Cut(cast.Sick, [cast.Peer]);
+            await Task.Delay(LinkDownMs, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cast.Sick.Heal();
+            cast.Peer.Heal();
+            await Task.Delay(LinkUpMs, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        return null;
+    }
+
+    /// <summary>A topic that is created when the fault ends must get no replica on the new broker.</summary>
+    private static async Task<string?> AddUnreachableBrokerAsync(Cast cast, CancellationToken end)
+    {
+        const string Topic = "after-the-new-node";
+        OutageCluster cluster = cast.Cluster;
+        using OutageNode added = cluster.PrepareNewBroker();
+        Close(added, OutageNode.BrokerPort);
+        added.Start();
+        await Task.Delay(Timeout.Infinite, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        bool isRegistered = (await cluster.Admin.DescribeClusterAsync()).Brokers.Any(broker => broker.Id == added.Id);
+        await cluster.Admin.CreateTopicAsync(Topic, partitions: 12);
+        int replicas = 0;
+        await cluster.WaitUntilAsync("the new topic is known", async () =>
+        {
+            replicas = (await cluster.Admin.DescribeTopicAsync(Topic)).Partitions.Count(partition => partition.Replicas.Contains(added.Id));
+            return true;
+        });
+        await cluster.Admin.DeleteTopicAsync(Topic);
+        added.Kill();
+        added.Heal();
+        if (!isRegistered) return $"node {added.Id} has not registered before the fault ended";
+        await cluster.Admin.UnregisterBrokerAsync(added.Id);
+        return replicas > 0 ? $"node {added.Id} got {replicas} replicas" : null;
+    }
+}
