@@ -2,6 +2,7 @@
 request DescribeGroups key 15 v0-6 flexible v5+
   Groups                       []string
   IncludeAuthorizedOperations  bool          v3+ strict
+  IncludeRebalances            bool          v5+ tag21350  # only Sluice
 
 response DescribeGroups key 15 v0-6 flexible v5+
   ThrottleTimeMs  int32         v1+
@@ -20,3 +21,11 @@ response DescribeGroups key 15 v0-6 flexible v5+
       MemberMetadata    bytes
       MemberAssignment  bytes
     AuthorizedOperations  int32         v3+ =-2147483648
+    Rebalances  []Rebalance?  v5+ tag21350 =null  # only Sluice, if the request has IncludeRebalances; also for groups that are not classic
+      TimeMs        int64
+      MemberId      string?  =null
+      ClientId      string?  =null
+      ClientHost    string?  =null
+      Reason        string
+      ClientReason  string?  =null
+    EarlierRebalances  int64  v5+ tag21351  # likewise: how many were left out

@@ -56,3 +56,12 @@ response DescribeLogDirs key 35 v1-5 flexible v2+
     LastOffset   int64
     Cause        string
   GroupsWithoutLetters  []string  v2+ tag21331  # likewise: they name a dead-letter topic, but share.version is too low
+  RefusedClients  []RefusedClient  v2+ tag21350  # only Sluice, and only if the request has IncludeStorage: their protocol is too old
+    RequestKey      int16
+    RequestVersion  int16
+    MinVersion      int16
+    ClientId        string
+    Host            string
+    Count           int64
+    LastRefusedMs   int64
+  HasMoreRefusedClients  bool  v2+ tag21351  # likewise

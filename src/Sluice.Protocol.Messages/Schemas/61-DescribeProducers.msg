@@ -3,6 +3,7 @@ request DescribeProducers key 61 v0 flexible v0+
   Topics  []Topic
     Name              string
     PartitionIndexes  []int32
+  ActivityOfTopic  string  tag21350  # only Sluice: asks who produces to this topic and consumes from it
 
 response DescribeProducers key 61 v0 flexible v0+
   ThrottleTimeMs  int32
@@ -19,3 +20,16 @@ response DescribeProducers key 61 v0 flexible v0+
         LastTimestamp          int64         =-1
         CoordinatorEpoch       int32
         CurrentTxnStartOffset  int64         =-1
+  Activity  struct  tag21350  # only Sluice, and only if the request has ActivityOfTopic
+    IsIncluded   bool
+    ErrorCode    int16
+    PeriodMs     int64  # how far the broker's memory goes back
+    IsTruncated  bool   # a limit has left out clients
+    Clients      []Client
+      Role              int8  # 0 producer, 1 consumer, 2 share consumer
+      ClientId          string?  =null  # null stands for the further client ids of a user and host that have very many
+      User              string
+      Host              string
+      BytesPerSecond    float64
+      RecordsPerSecond  float64  # only of producers
+      LastSeenMs        int64
