@@ -257,7 +257,9 @@ public sealed class ClassicGroups
             ErrorCode = (short)CheckLeave(group, identity, leaving, pending),
         });
         if (group is null) return responses;
-        Rebalances.Remove(group, leaving, RemovalReasons.Left, decision);
+
+        // A client leaves alone, and an administrator gives one reason for all members.
+        Rebalances.Remove(group, leaving, RemovalReasons.Left, decision, identities.FirstOrDefault()?.Reason);
         if (pending.Count == 0) return responses;
         decision.Then(() =>
         {

@@ -173,16 +173,18 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         member.IsNew = true;
         group.Add(member, request.ProtocolType);
         group.HasNewMember = true;
-        Wait(group, member, to, "has joined", decision);
+        Wait(group, member, to, "has joined", decision, request.Reason);
     }
 
     /// <summary>Lets a member wait for the next generation, and begins a rebalance if there is none.</summary>
-    private void Wait(ClassicGroup group, ClassicMember member, PendingRequest<JoinGroupResponse> to, string reason, Decision decision)
+    private void Wait(
+        ClassicGroup group, ClassicMember member, PendingRequest<JoinGroupResponse> to, string reason, Decision decision,
+        string? clientReason = null)
     {
         group.WaitForJoin(member, to);
         if (member.IsNew) group.RestartSession(member, decision.Now);
         if (group.State == ClassicGroupState.PreparingRebalance) rebalances.TryCompleteJoin(group, decision);
-        else rebalances.Begin(group, member.Id, reason, decision);
+        else rebalances.Begin(group, member.Id, reason, decision, clientReason);
     }
 
     private void JoinAgain(
@@ -206,7 +208,8 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         group.SetProtocols(member, protocols);
         member.RebalanceTimeoutMs = RebalanceTimeoutOf(request);
         member.SessionTimeoutMs = request.SessionTimeoutMs;
-        Wait(group, member, to, isUnchanged ? "has asked for that as the leader" : "has joined again with other metadata", decision);
+        string reason = isUnchanged ? "has asked for that as the leader" : "has joined again with other metadata";
+        Wait(group, member, to, reason, decision, request.Reason);
     }
 
     /// <summary>

@@ -14,9 +14,13 @@ internal sealed partial class ClassicRebalances(GroupShard shard)
     private const int MinIdleRebalanceMs = 1_000;
 
     /// <summary>Lets all members join again. The member and the reason are those of a <see cref="ShardNote"/>.</summary>
-    public void Begin(ClassicGroup group, string? memberId, string reason, Decision decision)
+    public void Begin(ClassicGroup group, string? memberId, string reason, Decision decision, string? clientReason = null)
     {
-        decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, memberId, reason));
+        ClassicMember? cause = memberId is null ? null : group.FindMember(memberId);
+        decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, memberId, reason)
+        {
+            Client = cause is null ? null : new(cause.ClientId, cause.ClientHost, clientReason),
+        });
         if (group.State == ClassicGroupState.CompletingRebalance) CancelAssignments(group, ErrorCode.RebalanceInProgress, decision);
         int timeoutMs = group.RebalanceTimeoutMs;
         bool isInitial = group.IsEmpty;
@@ -46,10 +50,11 @@ internal sealed partial class ClassicRebalances(GroupShard shard)
     }
 
     /// <summary>Removes members. The others join again, or go on if they waited only for these.</summary>
-    public void Remove(ClassicGroup group, IReadOnlyCollection<ClassicMember> members, string reason, Decision decision)
+    public void Remove(
+        ClassicGroup group, IReadOnlyCollection<ClassicMember> members, string reason, Decision decision, string? clientReason = null)
     {
         if (members.Count == 0) return;
-        NoteRemovals(group, members, reason, decision);
+        NoteRemovals(group, members, reason, decision, clientReason);
         if (members.Count == group.Members.Count && group.InitialRebalanceEnd is null)
         {
             RemoveAll(group, decision);
@@ -58,7 +63,7 @@ internal sealed partial class ClassicRebalances(GroupShard shard)
         foreach (ClassicMember member in members) Refuse(member, ErrorCode.UnknownMemberId, decision);
         group.Remove(members);
         if (group.State == ClassicGroupState.PreparingRebalance) TryCompleteJoin(group, decision);
-        else Begin(group, members.First().Id, "was removed", decision);
+        else Begin(group, members.First().Id, RemovalReasons.Removed, decision);
     }
 
     /// <summary>Responds to what a member waits for. The same decision must remove the member.</summary>
@@ -125,9 +130,14 @@ internal sealed partial class ClassicRebalances(GroupShard shard)
         SetPhaseTimer(group, decision.Now.PlusMs(group.RebalanceTimeoutMs));
     }
 
-    private static void NoteRemovals(ClassicGroup group, IEnumerable<ClassicMember> members, string reason, Decision decision)
+    private static void NoteRemovals(
+        ClassicGroup group, IEnumerable<ClassicMember> members, string reason, Decision decision, string? clientReason = null)
     {
-        foreach (ClassicMember member in members) decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, member.Id, reason));
+        foreach (ClassicMember member in members)
+        {
+            var client = new MemberClient(member.ClientId, member.ClientHost, clientReason);
+            decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, member.Id, reason) { Client = client });
+        }
     }
 
     private static void CancelAssignments(ClassicGroup group, ErrorCode error, Decision decision)

@@ -45,7 +45,11 @@ public sealed class ConsumerGroups
     /// </summary>
     internal void Remove(ConsumerGroup group, IReadOnlyCollection<ConsumerMember> members, string reason, Decision decision)
     {
-        foreach (ConsumerMember member in members) decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, member.Id, reason));
+        foreach (ConsumerMember member in members)
+        {
+            var client = new MemberClient(member.Metadata.ClientId, member.Metadata.ClientHost);
+            decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, member.Id, reason) { Client = client });
+        }
         bool isEmptyThen = members.Count == group.Members.Count;
         if (!isEmptyThen && GroupConversion.IsDowngradeDue(group, members, decision.Cluster.SettingsOf(group.Id)))
         {
@@ -63,7 +67,7 @@ public sealed class ConsumerGroups
         ConsumerGroupRecords.WriteEpoch(group.Id, group.Epoch + 1, hash, decision);
         // Nobody is left whose heartbeat would bring the assignment up to date. Without a time, the next member needn't wait for its own.
         if (isEmptyThen) ConsumerGroupRecords.WriteAssignmentEpoch(group.Id, group.Epoch + 1, timestampMs: 0, decision);
-        else decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, members.First().Id, "was removed"));
+        else decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, members.First().Id, RemovalReasons.Removed));
         long reserved = isEmptyThen ? 0 : group.ReservedBytes + members.Sum(GroupMemory.OfPartitions);
         decision.Then(() => group.SetReservedBytes(_shard, reserved));
     }

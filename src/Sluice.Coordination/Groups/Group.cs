@@ -24,6 +24,9 @@ public abstract class Group(string id)
     /// <summary>True if the group has no members.</summary>
     public abstract bool IsEmpty { get; }
 
+    /// <summary>How many entries the <see cref="RebalanceHistory"/> has got for the group, also those that it has forgotten.</summary>
+    internal long RebalanceCount { get; set; }
+
     /// <summary>Returns the error if the sender may not commit offsets. A classic group also restarts the member's session.</summary>
     public abstract ErrorCode AdmitCommit(Committer committer, Decision decision);
 

@@ -25,6 +25,7 @@ public sealed class GroupShard : CoordinatorShard
         Administration = new GroupAdministration(this);
         Share = new ShareMembership(this);
         ShareOffsets = new ShareOffsets(this);
+        History = new RebalanceHistory(this);
     }
 
     /// <summary>Decides on committing and fetching offsets, and lets old offsets expire.</summary>
@@ -69,6 +70,9 @@ public sealed class GroupShard : CoordinatorShard
     /// </summary>
     public FairShare PendingMemory { get; init; } = new(MemoryAccount.Fixed());
 
+    /// <summary>Why the groups have recently rebalanced. The host passes it the notes.</summary>
+    internal RebalanceHistory History { get; }
+
     /// <summary>
     /// The number of changes of the cluster so far. Loading the groups counts as one, because topics may have changed while nobody was the
     /// coordinator.
@@ -98,6 +102,7 @@ public sealed class GroupShard : CoordinatorShard
         if (!_groups.Remove(id, out Group? group)) return;
         _groups.TrimIfSparse();
         group.OnRemoved(this);
+        History.Forget(group);
         HeldBytes -= GroupMemory.OfGroup(id);
     }
 
@@ -156,5 +161,6 @@ public sealed class GroupShard : CoordinatorShard
     {
         Offsets.Pending.CountIn(null);
         Streams.Descriptions.OnClosed();
+        History.OnClosed();
     }
 }

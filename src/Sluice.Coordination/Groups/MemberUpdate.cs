@@ -113,8 +113,9 @@ internal sealed class MemberUpdate
         }
         if (epoch != Group.Epoch)
         {
+            string deed = MetadataBefore is null ? "has joined" : "has another subscription";
             decision.Note(isNewEpoch
-                ? new ShardNote(NoteKind.Rebalance, Group.Id, MemberId, MetadataBefore is null ? "has joined" : "has another subscription")
+                ? new ShardNote(NoteKind.Rebalance, Group.Id, MemberId, deed) { Client = new(Metadata.ClientId, Metadata.ClientHost) }
                 : new ShardNote(NoteKind.Rebalance, Group.Id, Reason: "its topics have changed"));
         }
         return (epoch, hasNewNames || hasNewExpression);

@@ -9,4 +9,7 @@ internal static class RemovalReasons
     public const string Waited = "is new, and has waited too long for the others to join";
     public const string Replaced = "was replaced by a new member with the same instance id";
     public const string NoRoom = "has no place within group.max.size";
+
+    /// <summary>The reason for a rebalance that follows from a removal. The note before it says why the member was removed.</summary>
+    public const string Removed = "was removed";
 }

@@ -61,7 +61,8 @@ public sealed class ShareMembership(GroupShard shard)
         records.DeleteMember(memberId);
         records.WriteEpoch(group.Epoch + 1, MetadataHash.Of(ShareGroup.TopicsOf(group.MembersExcept(memberId)), decision.Cluster));
         if (!group.MembersExcept(memberId).Any()) records.WriteAssignmentEpoch(group.Epoch + 1, timestampMs: 0);
-        decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, memberId, reason));
+        MemberClient? client = group.Members.GetValueOrDefault(memberId)?.Metadata is { } gone ? new(gone.ClientId, gone.ClientHost) : null;
+        decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, memberId, reason) { Client = client });
     }
 
     internal ShareGroup? Find(string id) => shard.TryFind(id, out Group? group) ? group as ShareGroup : null;

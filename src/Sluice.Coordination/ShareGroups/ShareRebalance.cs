@@ -48,7 +48,8 @@ internal sealed class ShareRebalance(GroupShard shard, ShareGroup group, ShareMe
         if (reason is not null)
         {
             _records.WriteEpoch(++_epoch, hash);
-            decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, hasNewTopics ? member.Id : null, reason));
+            MemberClient? client = hasNewTopics ? new(member.Metadata.ClientId, member.Metadata.ClientHost) : null;
+            decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, hasNewTopics ? member.Id : null, reason) { Client = client });
         }
         if (initializes) shard.ShareOffsets.Initialize(group, _epoch, missing, decision);
         IsUnfinished |= initializes;

@@ -44,8 +44,9 @@ public sealed class StreamsGroups(GroupShard shard)
         records.DeleteMember(memberId);
         records.WriteEpoch(group.Epoch with { Number = group.Epoch.Number + 1 });
         if (group.MemberCount == 1) records.WriteAssignmentEpoch(group.Epoch.Number + 1); // nothing is left to assign
-        decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, memberId, reason));
-        if (group.MemberCount > 1) decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, memberId, "was removed"));
+        var client = new MemberClient(member.Metadata.ClientId, member.Metadata.ClientHost);
+        decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, memberId, reason) { Client = client });
+        if (group.MemberCount > 1) decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, memberId, RemovalReasons.Removed));
         int reserved = group.MemberCount > 1 ? group.ReservedTasks + (member.Target?.Count ?? 0) : 0;
         decision.Then(() => group.SetReservedTasks(shard, reserved));
     }

@@ -123,9 +123,10 @@ internal sealed class StreamsHeartbeat(
         bool isSameMember = Metadata == _member?.Metadata || StaticStreamsMembers.KeepsAssignment(_member?.Metadata, Metadata);
         if (isSameMember && now == group.Epoch) return now.Number;
         _records.WriteEpoch(now with { Number = now.Number + 1 });
+        string deed = _member is null ? "has joined" : "has changed";
         decision.Note(isSameMember
             ? new ShardNote(NoteKind.Rebalance, group.Id, Reason: "its topics or its settings for standbys have changed")
-            : new ShardNote(NoteKind.Rebalance, group.Id, request.MemberId, _member is null ? "has joined" : "has changed"));
+            : new ShardNote(NoteKind.Rebalance, group.Id, request.MemberId, deed) { Client = new(Metadata.ClientId, Metadata.ClientHost) });
         return now.Number + 1;
     }
 

@@ -23,6 +23,7 @@ internal sealed partial class FetchOperation
     {
         Session = session;
         SessionId = session.Id;
+        session.Consumer = Parameters is { IsConsumer: true, IsRepair: false } ? (Context.Connection.Caller, Context.ClientId) : null;
         HasIdlePartitions = Count < session.Count;
         _nextSessionEpoch = session.NextEpoch;
         _isOutdated = false;

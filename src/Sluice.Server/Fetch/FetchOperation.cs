@@ -4,6 +4,7 @@ using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Replication.Isr;
 using Sluice.Server.Network;
+using Sluice.Server.Network.Activity;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Requests;
@@ -181,9 +182,20 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
         wake.PostAll();
     }
 
+    /// <summary>Idle partitions of a session are no targets. Their consumers are found by <see cref="FetchSession.FindReader"/>.</summary>
+    private void CountActivity()
+    {
+        foreach (ref FetchPartition target in Targets)
+        {
+            if (target is not { Error: ErrorCode.None, NearerReplica: < 0, Partition: { } partition }) continue;
+            Context.Connection.CountActivity(Context, partition.TopicId, TopicRole.Consumer, target.Records?.Length ?? 0);
+        }
+    }
+
     private void Respond()
     {
         RequestContext context = Context;
+        if (Parameters is { IsConsumer: true, IsRepair: false }) CountActivity();
         ResponseFrame frame = context.BeginResponse();
         try
         {

@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using Sluice.Base;
+using Sluice.Server.Network;
+using Sluice.Server.Network.Activity;
 using Sluice.Server.Replicas.Followers;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Shares;
@@ -37,6 +39,9 @@ internal sealed class FetchSession(int id, bool isPrivileged, bool usesTopicIds,
 
     /// <summary>The user who has created the session. For all others it doesn't exist, because it names topics.</summary>
     public KafkaPrincipal? Owner { get; set; }
+
+    /// <summary>Who has sent the last request, or null if that was a broker.</summary>
+    public (Caller Caller, string ClientId)? Consumer { get; set; }
 
     /// <summary>The epoch that the next request must have.</summary>
     public int NextEpoch { get; private set; } = 1;
@@ -101,6 +106,20 @@ internal sealed class FetchSession(int id, bool isPrivileged, bool usesTopicIds,
             _active.TrimExcess();
         }
         return entry;
+    }
+
+    /// <summary>Returns the consumer if it reads a partition of the topic without an error. The caller must not hold any lock.</summary>
+    public ActivityRow? FindReader(HostedTopic topic)
+    {
+        lock (Gate)
+        {
+            if (Consumer is not var (caller, clientId)) return null;
+            IEnumerable<SessionPartition?> candidates = Count <= topic.PartitionCount
+                ? _partitions.Values.Where(entry => UsesTopicIds ? entry.TopicId == topic.Id : entry.Topic == topic.Name)
+                : Enumerable.Range(0, topic.PartitionCount).Select(i => _partitions.GetValueOrDefault(Key(topic.Name, topic.Id, i)));
+            bool isReading = candidates.Any(static entry => entry is { SentHighWatermark: >= 0 });
+            return isReading ? new ActivityRow(TopicRole.Consumer, caller, clientId, LastUsed) : null;
+        }
     }
 
     /// <summary>Moves a partition behind all others, because it just returned records.</summary>

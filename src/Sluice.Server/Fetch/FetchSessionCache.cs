@@ -29,6 +29,12 @@ internal sealed class FetchSessionCache(int slots, IRandomSource random, MemoryA
         lock (_gate) return _sessions.GetValueOrDefault(id);
     }
 
+    /// <summary>Returns the sessions of this moment.</summary>
+    public FetchSession[] List()
+    {
+        lock (_gate) return [.. _sessions.Values];
+    }
+
     /// <summary>
     /// Lets the sessions that have left the cache stop watching their partitions. Whoever has removed, created or resized one must call
     /// this afterwards, without any lock.

@@ -23,7 +23,7 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator) : Requ
             context, [.. request.Groups.Distinct(StringComparer.Ordinal)], id => coordinator.PartitionOf(id, view.Image),
             (id, onDescribed) => new ShardCall<GroupShard, DescribeGroupsResponseGroup>(
                 context,
-                (shard, to, decision) => decision.Respond(to, shard.Administration.Describe(id, to.Version)),
+                (shard, to, decision) => decision.Respond(to, Describe(shard, id, to.Version, request.IncludeRebalances)),
                 error => new DescribeGroupsResponseGroup
                 {
                     GroupId = id, ErrorCode = (short)error, GroupState = "", ProtocolType = "", ProtocolData = "",
@@ -36,8 +36,15 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator) : Requ
                 })
             {
                 IsDenied = !access.AllowsGroup(id),
-                BytesOf = static group => (long)group.Members.Count * BytesOfMember,
+                BytesOf = static group => ((long)group.Members.Count + (group.Rebalances?.Count ?? 0)) * BytesOfMember,
             },
             groups => context.Respond(new DescribeGroupsResponse { Groups = [.. groups] }));
+    }
+
+    private static DescribeGroupsResponseGroup Describe(GroupShard shard, string id, short version, bool includesRebalances)
+    {
+        DescribeGroupsResponseGroup group = shard.Administration.Describe(id, version);
+        if (includesRebalances) shard.History.AddTo(group);
+        return group;
     }
 }

@@ -15,6 +15,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     : Coordinator<GroupShard>(InternalTopics.Offsets, CoordinatorRecordCodec.Groups, ErrorCode.GroupAuthorizationFailed, lanes, services)
 {
     private readonly MemoryAccount _pendingOffsets = services.Memory.PendingOffsets;
+    private readonly MemoryAccount _rebalances = services.Memory.Rebalances;
     private readonly MemoryAccount _descriptions = MemoryAccount.Fixed(services.Memory.Groups.LimitBytes() / 8);
     private Dictionary<ProcessorLoop, FairShare> _pendingMemory = [];
     private TopicsImage? _topics;
@@ -71,6 +72,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     {
         Memory = ShardMemory,
         DescriptionMemory = _descriptions,
+        History = { Memory = _rebalances },
         OnDescription = what => shards.Loop.Counters.Descriptions[(int)what]++,
         PendingMemory = _pendingMemory[shards.Loop],
         ChangeShareStates = change => ChangeShareStates!(change, host, shards.Loop),
@@ -78,6 +80,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
 
     protected override void OnNoted(ProcessorLoop loop, GroupShard shard, ShardNote note)
     {
+        shard.History.OnNoted(note, loop.Lane.NowMs);
         if (note.Kind == NoteKind.Rebalance && shard.TryFind(note.Group, out Group? group)) loop.Counters.Rebalances[(int)group.Type]++;
     }
 }

@@ -52,6 +52,7 @@ internal sealed class NodeNetwork
             loops[i] = new ProcessorLoop($"processor-{i}", limits, dispatcher, Connections, memory, log)
             {
                 ColdReader = ColdReads,
+                Activity = new(accounts.TopicActivity),
             };
             loops[i].Start(seams.Scheduler, seams.Transport, lane, fault);
         }

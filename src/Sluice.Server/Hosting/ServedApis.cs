@@ -41,7 +41,7 @@ internal static class ServedApis
             new OffsetForLeaderEpochHandler(),
             new DescribeClientQuotasHandler(),
             new DescribeDelegationTokenHandler(pool),
-            new DescribeProducersHandler(pool),
+            new DescribeProducersHandler(pool, new TopicActivityReader(() => parts.Network.Loops, sessions, parts.Seams).Describe),
             new DescribeConfigsHandler(pool),
             new DescribeAclsHandler(pool),
             new ListConfigResourcesHandler(),

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Sluice.Server.Metrics;
 
 /// <summary>How fast connections come and go, and from which software.</summary>
@@ -19,7 +21,16 @@ internal static class ConnectionMetrics
             static reading => reading.Node.Connections.Pauses.Select(static one => new Sample(100 * one.Part, one.Listener))),
         MetricDefinition.Gauge("kafka_server_socketservermetrics_connections", "Open connections by the software that their clients name.",
             ["listener", "client_software_name", "client_software_version"], static reading => BySoftware(reading.Node.Loops)),
+        MetricDefinition.Counter("sluice_old_protocol_requests_total",
+            "Requests that were refused because their version is too old. 'sluice doctor' names the clients.", ["request", "version"],
+            static reading => ByOldVersion(reading.Node.Loops)),
     ];
+
+    private static IEnumerable<Sample> ByOldVersion(LoopReading[] loops) =>
+        from loop in loops
+        from total in loop.Counters.RefusedClients.ReadTotals()
+        group total.Value by total.Key into counts
+        select new Sample(counts.Sum(), counts.Key.Api.ToString(), counts.Key.Version.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Connections move between loops, so only the sums of all loops fit together.</summary>
     private static IEnumerable<Sample> BySoftware(LoopReading[] loops)

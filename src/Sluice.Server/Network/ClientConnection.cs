@@ -4,6 +4,7 @@ using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Protocol;
+using Sluice.Server.Network.Activity;
 using Sluice.Server.Network.Authentication;
 using Sluice.Server.Network.Counters;
 using Sluice.Server.Network.Quotas;
@@ -39,6 +40,7 @@ internal sealed class ClientConnection
     private ColdSend? _coldSend;   // Reads the next bytes of a response from the disk.
     private ThrottleTimer? _throttle;
     private LoopAffinity _affinity;
+    private ActivityCache _activity;
     private volatile bool _closed;
     private bool _keepsPlace;      // It is closed, but requests of it still hold memory.
     private CloseReason? _closeWhenSent; // Start no further request, and close once all responses are sent.
@@ -307,6 +309,10 @@ internal sealed class ClientConnection
         _waitsForMemory = false;
         Loop.FlushInThisStep(this);
     }
+
+    /// <inheritdoc cref="ActivityTable.Count"/>
+    internal void CountActivity(RequestContext context, Uuid topicId, TopicRole role, int bytes, long records = 0) =>
+        Loop.Activity.Count(Loop.Lane, ref _activity, context, topicId, role, bytes, records);
 
     /// <inheritdoc cref="LoopAffinity.OnPassedTo"/>
     internal void OnPassedTo(ProcessorLoop loop) => _affinity.OnPassedTo(loop);

@@ -2,6 +2,7 @@ using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
+using Sluice.Server.Network.Activity;
 using Sluice.Server.Network.Counters;
 
 namespace Sluice.Server.Network;
@@ -71,6 +72,9 @@ internal sealed class ProcessorLoop : ILaneOwner
 
     /// <summary>Reads from disks in place of the loop, which must not wait for them.</summary>
     public required IColdReader ColdReader { get; init; }
+
+    /// <summary>Which clients have used which topics.</summary>
+    internal ActivityTable Activity { get; init; } = new(MemoryAccount.Fixed(0));
 
     /// <summary>What the loop counts for the metrics.</summary>
     internal LoopCounters Counters { get; } = new();

@@ -2,6 +2,7 @@ using Sluice.Base.Lanes;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
+using Sluice.Server.Network.Activity;
 using Sluice.Server.Network.Authorization;
 using Sluice.Server.Produce.Schemas;
 using Sluice.Server.Replicas;
@@ -160,6 +161,8 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         {
             result.BaseOffset = batch.BaseOffset;
             result.LogAppendTimeMs = batch.LogAppendTimeMs;
+            long records = batch.LastOffset + 1 - batch.BaseOffset;
+            Context.Connection.CountActivity(Context, partition.TopicId, TopicRole.Producer, result.RecordsLength, records);
             WaitIfNeeded(slot, partition, batch.LastOffset + 1, outcome);
         }
         if (--_staged == 0 && _open > 1) ReleaseRecords();

@@ -69,6 +69,7 @@ internal sealed class RequestDispatcher(
     private static void RefuseUnserved(RequestContext context, ApiEntry? entry)
     {
         context.Connection.ClientIds.ReadIfWhole(context.Frame.Span);
+        if (entry is not null) context.Loop.Counters.RefusedClients.Count(context, entry.Lowest);
         if (entry is null) context.Close(CloseReason.UnservedApi);
         else context.Close(CloseReason.UnservedVersion, $"The client must use one from {entry.Lowest} to {entry.Highest}.");
     }

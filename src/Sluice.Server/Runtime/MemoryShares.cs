@@ -78,6 +78,13 @@ internal sealed class MemoryShares(long heapBytes)
     public MemoryAccount ClientMetrics => field ??= Open("client-metrics", 512,
         "The metrics of the clients that were silent for longest are dropped.", maximumBytes: 64 << 20);
 
+    public MemoryAccount TopicActivity => field ??= Open("topic-activity", 1024,
+        "Some producers and consumers are not shown with their topics. Clients are served as always.",
+        maximumBytes: Math.Min(heapBytes / 64, 16 << 20));
+
+    public MemoryAccount Rebalances => field ??= Open("rebalances", 1024,
+        "The oldest rebalances of groups are forgotten.", maximumBytes: heapBytes / 64);
+
     public MemoryAccount CleanerKeys => field ??= Open("cleaner-keys", 256,
         "Compaction needs more rounds.", maximumBytes: heapBytes / 64 * 3);
 

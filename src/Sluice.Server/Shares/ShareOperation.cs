@@ -161,6 +161,7 @@ internal sealed class ShareOperation(ShareLoop loop, RequestContext context, Sha
             _response.LockMs = session.Group.Settings.Rules.LockMs;
             foreach (ShareSessionPartition partition in session.Partitions)
             {
+                if (partition.Error == ErrorCode.None) session.CountActivity(context, partition.Key.TopicId, bytes: 0);
                 if (partition.Error != ErrorCode.None || partition.SentError != ErrorCode.None)
                     partition.SentError = _response.Include(partition.Key).FetchError = partition.Error;
             }
@@ -209,6 +210,7 @@ internal sealed class ShareOperation(ShareLoop loop, RequestContext context, Sha
             if (bytes == 0) session.Turn = index + 1; // only the first is sure to get a large batch in
             records += taken.Count;
             bytes += region.Value.Length;
+            session.CountActivity(context, partition.Key.TopicId, region.Value.Length);
         }
         return IsThrottled(bytes) || bytes > 0;
     }

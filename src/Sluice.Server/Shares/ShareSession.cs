@@ -1,6 +1,8 @@
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
+using Sluice.Server.Network.Activity;
 
 namespace Sluice.Server.Shares;
 
@@ -14,6 +16,7 @@ internal sealed class ShareSession(ServedShareGroup group, string member)
     private const int BytesOfPartition = 400;
 
     private readonly Dictionary<PartitionKey, ShareSessionPartition> _byKey = [];
+    private ActivityCache _activity;
 
     public ServedShareGroup Group => group;
 
@@ -54,6 +57,10 @@ internal sealed class ShareSession(ServedShareGroup group, string member)
             Remove(fetch.ForgottenTopicsData.SelectMany(topic => topic.Partitions.Select(index => new PartitionKey(topic.TopicId, index))));
         return true;
     }
+
+    /// <summary>Counts what a request has got from a topic. That happens on the loop of the group, not on that of the connection.</summary>
+    public void CountActivity(RequestContext context, Uuid topicId, int bytes) =>
+        group.Loop.Processor.Activity.Count(group.Loop.Lane, ref _activity, context, topicId, TopicRole.ShareConsumer, bytes);
 
     public bool Has(PartitionKey key) => _byKey.ContainsKey(key);
 

@@ -13,7 +13,11 @@ using Sluice.Storage.Producers;
 namespace Sluice.Server.Transactions;
 
 /// <summary>61 DescribeProducers (KIP-664): lists the idempotent and transactional producers of partitions, with their state.</summary>
-internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<DescribeProducersRequest>(pool)
+/// <param name="pool">Does the work.</param>
+/// <param name="describeActivity">Says who uses a topic. Only Sluice's clients ask for that.</param>
+internal sealed class DescribeProducersHandler(
+    BlockingPool pool, Func<BrokerView, Access, string, DescribeProducersResponseActivity> describeActivity)
+    : SlowHandler<DescribeProducersRequest>(pool)
 {
     /// <summary>A small request can name many partitions with many producers.</summary>
     private const int MaxProducers = 1_000_000;
@@ -35,6 +39,7 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
         int described = 0;
         var named = new NamedPartitions();
         var response = new DescribeProducersResponse();
+        if (request.ActivityOfTopic.Length > 0) response.Activity = describeActivity(view, access, request.ActivityOfTopic);
         foreach (DescribeProducersRequestTopic topic in request.Topics)
         {
             var result = new DescribeProducersResponseTopic { Name = topic.Name };

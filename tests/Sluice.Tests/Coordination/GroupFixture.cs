@@ -191,6 +191,7 @@ internal sealed class GroupFixture
         }
         decision.RunChanges();
         Notes.AddRange(decision.Notes);
+        foreach (ShardNote note in decision.Notes) Shard.History.OnNoted(note, NowMs);
         foreach (DecidedResponse response in decision.Responses) response.Send();
         foreach (BackgroundWork work in decision.BackgroundWork) _backgroundWork.Enqueue(work);
         if (!DelaysBackgroundWork) RunBackgroundWork();

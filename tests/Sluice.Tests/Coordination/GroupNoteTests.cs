@@ -70,7 +70,7 @@ public sealed class GroupNoteTests
 
     private void AssertNotes(params ShardNote[] expected)
     {
-        Assert.Equal(expected, _fixture.Notes);
+        Assert.Equal(expected, _fixture.Notes.Select(static note => note with { Client = null }));
         _fixture.Notes.Clear();
     }
 }

@@ -3,6 +3,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
+using Sluice.Server.Network.Activity;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Requests;
@@ -16,7 +17,7 @@ namespace Sluice.Server.Admin.Topics;
 /// <summary>35 DescribeLogDirs (KIP-113, KIP-827): lists the log directories of this node with the sizes of their partitions.</summary>
 internal sealed class DescribeLogDirsHandler(
     IReadOnlyList<LogDirectory> directories, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces, RepairRequests repairs,
-    LetterBoard letters)
+    LetterBoard letters, Func<IEnumerable<ProcessorLoop>> loops)
     : RequestHandler<DescribeLogDirsRequest>
 {
     public override ApiKey Key => ApiKey.DescribeLogDirs;
@@ -30,6 +31,7 @@ internal sealed class DescribeLogDirsHandler(
         foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted, request.IncludeTiered));
         if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (repairs.Describe(view), NodeVersion.Text);
         if (request.IncludeStorage) letters.Describe(response);
+        if (request.IncludeStorage) RefusedClients.Describe(loops(), context.Loop.Lane.Now, context.Loop.Lane.NowMs, response);
         context.Respond(response);
     }
 

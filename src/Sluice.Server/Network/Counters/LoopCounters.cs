@@ -1,6 +1,7 @@
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Streams;
 using Sluice.Protocol;
+using Sluice.Server.Network.Activity;
 using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Network.Counters;
@@ -34,6 +35,8 @@ internal sealed class LoopCounters
     public TransactionCounters Transactions { get; } = new();
 
     public SoftwareCounts Software { get; } = new();
+
+    public RefusedClients RefusedClients { get; } = new();
 
     /// <summary>The writes that this node's share coordinator has committed.</summary>
     public Durations ShareStateWrites { get; } = new();

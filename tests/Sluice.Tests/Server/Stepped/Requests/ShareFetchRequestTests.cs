@@ -42,6 +42,16 @@ public sealed class ShareFetchRequestTests
     }
 
     [Fact]
+    public void A_member_is_shown_as_a_share_consumer_of_the_topic()
+    {
+        Join().Fetch(new() { MaxRecords = 2 });
+
+        var request = new DescribeProducersRequest { ActivityOfTopic = "t" };
+        var clients = _admin.Call<DescribeProducersResponse>(ApiKey.DescribeProducers, 0, request).Activity.Clients;
+        Assert.Single(clients, static client => client is { Role: (sbyte)TopicClientRole.ShareConsumer, BytesPerSecond: > 0 });
+    }
+
+    [Fact]
     public void Members_get_different_records_and_only_the_batches_that_have_them()
     {
         Assert.Equal("0-1#1", Join().Fetch(new() { MaxRecords = 2, ShareAcquireMode = 1 }));
