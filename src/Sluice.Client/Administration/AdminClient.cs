@@ -21,6 +21,7 @@ internal sealed class AdminClient : IAdminClient
     private readonly UserAdmin _users;
     private readonly DelegationTokenAdmin _tokens;
     private readonly TransactionAdmin _transactions;
+    private readonly ActivityAdmin _activity;
 
     public AdminClient(AdminCalls calls, AdminRequests requests)
     {
@@ -42,6 +43,7 @@ internal sealed class AdminClient : IAdminClient
         _users = new UserAdmin(calls, requests);
         _tokens = new DelegationTokenAdmin(calls, requests);
         _transactions = new TransactionAdmin(calls, requests);
+        _activity = new ActivityAdmin(calls, requests);
     }
 
     public Task CreateTopicAsync(
@@ -74,6 +76,9 @@ internal sealed class AdminClient : IAdminClient
 
     public Task<IReadOnlyList<TopicDescription>> DescribeAllTopicsAsync(CancellationToken cancellationToken) =>
         _topics.DescribeAllTopicsAsync(cancellationToken);
+
+    public Task<TopicActivity?> DescribeTopicActivityAsync(string topic, CancellationToken cancellationToken) =>
+        _activity.DescribeTopicActivityAsync(topic, cancellationToken);
 
     public Task CreatePartitionsAsync(
         string topic, int count, IReadOnlyList<IReadOnlyList<int>>? replicas, bool validateOnly, CancellationToken cancellationToken) =>
@@ -175,6 +180,9 @@ internal sealed class AdminClient : IAdminClient
 
     public Task<GroupDescription> DescribeGroupAsync(string group, CancellationToken cancellationToken) =>
         _groups.DescribeGroupAsync(group, cancellationToken);
+
+    public Task<GroupRebalanceHistory?> DescribeRebalancesAsync(string group, CancellationToken cancellationToken) =>
+        _activity.DescribeRebalancesAsync(group, cancellationToken);
 
     public Task<TopologyDescription?> DescribeTopologyAsync(string group, CancellationToken cancellationToken) =>
         _groups.DescribeTopologyAsync(group, cancellationToken);

@@ -75,6 +75,8 @@ internal sealed partial class LogDirectoryAdmin
             BlockedRetention = [.. storage.BlockedRetention.Select(static replica => new TopicPartition(replica.Topic, replica.Partition))],
             HeldDeadLetters = [.. response.HeldLetters.Select(ShareOffsetAdmin.Read)],
             GroupsWithoutDeadLetters = [.. response.GroupsWithoutLetters],
+            RefusedClients = [.. response.RefusedClients.Select(ActivityAdmin.Read)],
+            HasMoreRefusedClients = response.HasMoreRefusedClients,
             IsTieredStorageFailing = storage.IsStoreFailing,
             FoundCount = storage.FoundCount,
             RepairedCount = storage.RepairedCount,

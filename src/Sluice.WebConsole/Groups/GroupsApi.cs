@@ -11,6 +11,7 @@ internal static class GroupsApi
         routes.Get("group", GroupsJson.Default.GroupPage, DescribeAsync);
         routes.Get("group/topology", GroupsJson.Default.TopologyPage, TopologyPage.ReadAsync);
         routes.Get("group/lag", GroupsJson.Default.LagHistory, ReadLagAsync);
+        routes.Get("group/rebalances", GroupsJson.Default.RebalancesPage, RebalancesPage.ReadAsync);
         routes.Get("group/reset", GroupsJson.Default.ResetPlan, OffsetReset.PlanAsync);
         routes.Change("POST", "group/reset", OffsetReset.ApplyAsync);
         routes.Change("DELETE", "group", DeleteAsync);

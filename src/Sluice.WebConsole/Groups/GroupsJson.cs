@@ -12,5 +12,6 @@ namespace Sluice.WebConsole.Groups;
 [JsonSerializable(typeof(GroupPage))]
 [JsonSerializable(typeof(TopologyPage))]
 [JsonSerializable(typeof(LagHistory))]
+[JsonSerializable(typeof(RebalancesPage))]
 [JsonSerializable(typeof(ResetPlan))]
 internal sealed partial class GroupsJson : JsonSerializerContext;

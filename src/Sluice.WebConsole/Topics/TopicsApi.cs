@@ -11,6 +11,7 @@ internal static class TopicsApi
     {
         routes.Get("topics", TopicsJson.Default.WatchedPageTopicRow, ListAsync);
         routes.Get("topics/{topic}", TopicsJson.Default.TopicPage, DescribeAsync);
+        routes.Get("topics/{topic}/clients", TopicsJson.Default.ClientsPage, ClientsPage.ReadAsync);
         routes.Change("POST", "topics", CreateAsync);
         routes.Change("POST", "topics/{topic}/partitions", AddPartitionsAsync);
         routes.Change("POST", "topics/{topic}/deletions", DeleteRecordsAsync);

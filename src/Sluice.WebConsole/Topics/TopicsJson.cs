@@ -8,6 +8,7 @@ namespace Sluice.WebConsole.Topics;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(WatchedPage<TopicRow>))]
 [JsonSerializable(typeof(TopicPage))]
+[JsonSerializable(typeof(ClientsPage))]
 [JsonSerializable(typeof(TopicCreation))]
 [JsonSerializable(typeof(PartitionCount))]
 [JsonSerializable(typeof(RecordDeletion))]

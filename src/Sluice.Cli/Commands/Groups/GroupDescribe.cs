@@ -14,7 +14,7 @@ internal sealed class GroupDescribe : FriendlyCommand
     private readonly GroupScope _scope;
 
     public GroupDescribe(GroupScope scope)
-        : base("describe", "Shows the state, the members and the offsets of a group.", SharedFlags.Cluster | SharedFlags.Output)
+        : base("describe", "Shows the state, members, offsets and rebalances of a group.", SharedFlags.Cluster | SharedFlags.Output)
     {
         _scope = scope;
         Add(_group);
@@ -29,6 +29,7 @@ internal sealed class GroupDescribe : FriendlyCommand
     {
         await using KafkaClient client = await run.ConnectAsync();
         GroupDescription group = await _scope.FindAsync(client.Admin, run.Get(_group));
+        var readingRebalances = run.TryReadAsync("rebalances", limit => client.Admin.DescribeRebalancesAsync(group.Id, limit));
         GroupLag? lag = await run.TryReadAsync("offsets", limit => client.Admin.DescribeGroupLagAsync(group.Id, limit));
         IReadOnlyList<TopicPartitionOffset>? committed = lag is null || group.Kind == GroupKind.Share
             ? null
@@ -48,6 +49,7 @@ internal sealed class GroupDescribe : FriendlyCommand
         if (group.Topology is { } topology)
             details.AddRange(("subtopologies", GroupRows.ListSubtopologies(topology)), ("tasks", GroupRows.ListTasks(group)));
         if (group.Kind == GroupKind.Share) details.AddRange(await DescribeLettersAsync(run, client.Admin, group.Id));
+        details.AddRange(RebalanceRows.Describe(await readingRebalances));
         run.Print(Table.OfDetails([.. details]));
         return ExitCode.Ok;
     }

@@ -16,7 +16,7 @@ internal static class OptionalReads
     /// <param name="what">What is read, such as "sizes".</param>
     /// <param name="read">Reads it.</param>
     public static async Task<T?> TryReadAsync<T>(this CommandRun run, string what, Func<CancellationToken, Task<T>> read)
-        where T : class
+        where T : class?
     {
         using var limit = new CancellationTokenSource(Limit);
         try

@@ -13,7 +13,7 @@ internal sealed class TopicDescribe : FriendlyCommand
     private readonly Argument<string> _topic = new("TOPIC") { Description = "The name of the topic." };
 
     public TopicDescribe()
-        : base("describe", "Shows the partitions and settings of a topic, and who reads it.", SharedFlags.Cluster | SharedFlags.Output)
+        : base("describe", "Shows the partitions and settings of a topic, and who uses it.", SharedFlags.Cluster | SharedFlags.Output)
     {
         Add(_topic);
         Examples =
@@ -31,6 +31,7 @@ internal sealed class TopicDescribe : FriendlyCommand
         var readingSettings = run.TryReadAsync("settings", limit => admin.DescribeConfigAsync(ConfigTarget.Topic(topic.Name), limit));
         var readingGroups = run.TryReadAsync("groups", limit => ReadGroupsAsync(admin, topic.Name, limit));
         var readingShares = run.TryReadAsync("share groups", limit => ReadShareLagsAsync(admin, topic.Name, limit));
+        var readingClients = run.TryReadAsync("clients", limit => admin.DescribeTopicActivityAsync(topic.Name, limit));
         TopicContents contents = await TopicContents.ReadAsync(run, admin, [topic]);
         IReadOnlyDictionary<string, ConfigValue> settings = await readingSettings ?? new Dictionary<string, ConfigValue>();
         var groups = new Table("group", "lag");
@@ -38,6 +39,7 @@ internal sealed class TopicDescribe : FriendlyCommand
             groups.Add(group, Cell.Count(SumLag(offsets, contents)));
         foreach ((string group, long? lag) in await readingShares ?? []) groups.Add(group, Cell.Count(lag));
         run.Print(Table.OfDetails(
+        [
             ("topic", topic.Name),
             ("id", topic.Id.ToString()),
             ("records", Cell.Count(contents.CountRecords(topic))),
@@ -46,7 +48,9 @@ internal sealed class TopicDescribe : FriendlyCommand
             ("retentionMs", DescribeRetention(settings.GetValueOrDefault("retention.ms")?.Value)),
             ("partitions", ListPartitions(topic, contents)),
             ("settings", SettingRows.List(settings.Where(static one => one.Value.Origin == ConfigOrigin.Topic))),
-            ("groups", groups)));
+            ("groups", groups),
+            .. TopicClientRows.Describe(run, await readingClients),
+        ]));
         return ExitCode.Ok;
     }
 

@@ -115,4 +115,11 @@ public interface IGroupAdmin
 
     /// <summary>Returns how far a group of any kind is behind the ends of its partitions.</summary>
     Task<GroupLag> DescribeGroupLagAsync(string group, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Returns why a group of any kind has recently rebalanced. It is null if there is no such group, or if its coordinator doesn't keep
+    /// track: that needs Sluice 0.4 or later.
+    /// </summary>
+    Task<GroupRebalanceHistory?> DescribeRebalancesAsync(string group, CancellationToken cancellationToken = default) =>
+        Task.FromResult<GroupRebalanceHistory?>(null);
 }

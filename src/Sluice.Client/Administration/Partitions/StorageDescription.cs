@@ -21,6 +21,12 @@ public sealed record StorageDescription
     /// <summary>The share groups that name a dead-letter topic in vain, because the feature <c>share.version</c> is below 2.</summary>
     public IReadOnlyList<string> GroupsWithoutDeadLetters { get; init; } = [];
 
+    /// <summary>The clients that it has refused in the last hour because their protocol is too old, the latest first.</summary>
+    public IReadOnlyList<RefusedClient> RefusedClients { get; init; } = [];
+
+    /// <summary>True if there were more <see cref="RefusedClients"/> than it keeps.</summary>
+    public bool HasMoreRefusedClients { get; init; }
+
     public bool IsTieredStorageFailing { get; init; }
 
     /// <summary>How often it has found a replica damaged.</summary>

@@ -54,4 +54,11 @@ public interface ITopicAdmin
     Task CreatePartitionsAsync(
         string topic, int count, IReadOnlyList<IReadOnlyList<int>>? replicas = null, bool validateOnly = false,
         CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Returns who has recently produced to a topic and consumed from it, or null if the brokers don't keep track: that needs Sluice 0.4 or
+    /// later. The user must be allowed to read the topic and to describe the cluster.
+    /// </summary>
+    Task<TopicActivity?> DescribeTopicActivityAsync(string topic, CancellationToken cancellationToken = default) =>
+        Task.FromResult<TopicActivity?>(null);
 }

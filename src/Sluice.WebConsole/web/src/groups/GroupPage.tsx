@@ -4,6 +4,7 @@ import { change, cli, format, groupPath, navigate, useApi, useParam } from "../l
 import { Settings } from "../settings/Settings";
 import { Button, Chart, FormDialog, Freshness, Link, Loaded, Notice, Page, Section, Stat, Stats, Tabs, toast, useRange } from "../ui";
 import { commandOf, formatSeconds, StateBadge } from "./columns";
+import { Rebalances } from "./Rebalances";
 import { ResetDialog } from "./ResetDialog";
 import { Members, Partitions, Tasks } from "./tables";
 import { Topology } from "./Topology";
@@ -59,6 +60,7 @@ function Group({ name }: { name: string }) {
                 <Partitions {...data} />
                 <Members {...data} />
                 {data.group.kind === "Streams" && <Tasks {...data} />}
+                <Rebalances name={name} />
                 <Freshness of={data.freshness} />
               </>
             )}

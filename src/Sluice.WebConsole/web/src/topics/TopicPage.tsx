@@ -6,6 +6,7 @@ import { MessagesTab } from "../messages/MessagesTab";
 import { ProduceTab } from "../messages/ProduceTab";
 import { Settings } from "../settings/Settings";
 import { Button, Loaded, Page, Stat, Stats, Tabs } from "../ui";
+import { ClientsTab } from "./ClientsTab";
 import { TopicHealth } from "./columns";
 import { DeleteRecordsDialog } from "./DeleteRecordsDialog";
 import { DeleteTopicDialog } from "./DeleteTopicDialog";
@@ -19,6 +20,7 @@ const tabs: { id: string; label: string; draw: (details: TopicDetails) => ReactN
   { id: "produce", label: "Produce", draw: ({ topic }) => <ProduceTab topic={topic.name} /> },
   { id: "partitions", label: "Partitions", draw: details => <PartitionsTab {...details} /> },
   { id: "groups", label: "Groups", draw: details => <GroupsTab {...details} /> },
+  { id: "clients", label: "Clients", draw: ({ topic }) => <ClientsTab key={topic.name} topic={topic.name} /> },
   { id: "settings", label: "Settings", draw: ({ topic }) => <Settings target={{ topic: topic.name }} /> },
   { id: "access", label: "Access", draw: ({ topic }) => <Acls topic={topic.name} /> },
 ];
