@@ -10,6 +10,7 @@ public sealed record BrokerChange(PlannedBroker Broker, BrokerLoad Before, Broke
     {
         PlannedBrokerRole.Fenced => "fenced",
         PlannedBrokerRole.Leaving => "to be removed",
+        _ when Broker.Demotion != BrokerAvailability.Available => Broker.Demotion.ToWord(),
         PlannedBrokerRole.Cordoned => "cordoned",
         _ => null,
     };

@@ -1,4 +1,5 @@
 using Sluice.Metadata.Balancing;
+using Sluice.Metadata.Images;
 
 namespace Sluice.Inspection;
 
@@ -27,8 +28,9 @@ public record ClusterLoad(PlannedBroker[] Brokers, PlannedPartition[] Partitions
             .ToDictionary();
         ReplicaMove[] underWay = [.. moving.Select(move => ToMove(move, bytes.GetValueOrDefault(move.Partition)))];
         foreach (ReplicaMove move in underWay) replicas[move.Partition] = move.To;
+        DemotedBrokers demoted = await new DemotionReader(admin).ReadIfAllowedAsync(stop);
         return new ClusterLoad(
-            [.. brokers.Select(broker => ToPlanned(broker, directories[broker.Id]))],
+            [.. brokers.Select(broker => ToPlanned(broker, directories[broker.Id]).With(demoted))],
             [.. replicas.Select(one => new PlannedPartition(one.Key, one.Value, bytes.GetValueOrDefault(one.Key)))], underWay);
     }
 

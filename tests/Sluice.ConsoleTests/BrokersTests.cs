@@ -35,6 +35,31 @@ public sealed class BrokersTests
     }
 
     [Fact]
+    public async Task The_server_judges_the_moves_of_a_tab_and_starts_none()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders"));
+        int id = console.Cluster.Brokers[0].Id;
+
+        JsonNode finished = await JudgeAsync(from: 77, to: id, hasStarted: true, mismatches: 0);
+        JsonNode held = await JudgeAsync(from: id, to: 77, hasStarted: false, mismatches: 0);
+        JsonNode doubted = await JudgeAsync(from: id, to: 77, hasStarted: true, mismatches: 0);
+        JsonNode cancelled = await JudgeAsync(from: id, to: 77, hasStarted: true, mismatches: 100);
+
+        Assert.Equal((0, 0), (finished["copying"]!.AsArray().Count, finished["superseded"]!.AsArray().Count));
+        Assert.Equal((0, 1), (held["start"]!.AsArray().Count, held["waiting"]!.AsArray().Count));
+        Assert.StartsWith("Moves wait for broker 77, which is down.", (string)held["waits"]![0]!, StringComparison.Ordinal);
+        Assert.Equal(1, (int)doubted["copying"]![0]!["mismatches"]!);
+        Assert.True((bool)cancelled["isOverruled"]!);
+        Assert.Equal(400, (await console.TryAsync("POST", "balance/progress", new object?[] { null })).Status);
+
+        async Task<JsonNode> JudgeAsync(int from, int to, bool hasStarted, int mismatches)
+        {
+            var move = new { topic = "orders", partition = 0, from = new[] { from }, to = new[] { to } };
+            return (await console.TryAsync("POST", "balance/progress", new[] { new { move, hasStarted, mismatches } })).Body;
+        }
+    }
+
+    [Fact]
     public async Task A_stopped_node_is_down_and_lags_and_a_move_to_it_waits()
     {
         await using TestConsole console =

@@ -1,3 +1,5 @@
+using Sluice.Metadata.Images;
+
 namespace Sluice.Metadata.Balancing;
 
 /// <summary>A broker, as <see cref="BalancePlanner"/> sees it.</summary>
@@ -6,4 +8,15 @@ namespace Sluice.Metadata.Balancing;
 /// <param name="Role">What the plan may do with it.</param>
 /// <param name="Disk">Its log directories together.</param>
 public sealed record PlannedBroker(
-    int Id, string? Rack = null, PlannedBrokerRole Role = PlannedBrokerRole.Active, PlannedDisk Disk = default);
+    int Id, string? Rack = null, PlannedBrokerRole Role = PlannedBrokerRole.Active, PlannedDisk Disk = default)
+{
+    /// <summary>Says if it is demoted or drained. Its role already keeps everything away from it, so this is only for messages.</summary>
+    internal BrokerAvailability Demotion { get; private init; }
+
+    /// <summary>A demoted or drained broker is planned like a cordoned one: it gets neither replicas nor leaderships.</summary>
+    internal PlannedBroker With(DemotedBrokers demoted) => this with
+    {
+        Demotion = demoted.AvailabilityOf(Id),
+        Role = Role == PlannedBrokerRole.Active && demoted.Contains(Id) ? PlannedBrokerRole.Cordoned : Role,
+    };
+}

@@ -94,6 +94,16 @@ internal sealed class UrgentMoves(Layout layout, double maxDiskShare)
         return string.Create(
             CultureInfo.InvariantCulture,
             $"Broker {layout.HolderOf(replica).Planned.Id} cannot be emptied: {partition.Partition} has {partition.Replicas.Length} "
-            + $"replicas, and no other broker {lack} for this one. Add a broker first.");
+            + $"replicas, and no other broker {lack} for this one. {Advise(partition)}");
+    }
+
+    private string Advise(PlannedPartition partition)
+    {
+        PlannedBroker? demoted = layout.Brokers.Where(static broker => !broker.IsLeaving).Select(static broker => broker.Planned)
+            .FirstOrDefault(broker => broker.Demotion != BrokerAvailability.Available && !partition.Replicas.Contains(broker.Id));
+        if (demoted is null) return "Add a broker first.";
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"Broker {demoted.Id} gets nothing while it is {demoted.Demotion.ToWord()}. {demoted.Demotion.Remedy(demoted.Id)}");
     }
 }

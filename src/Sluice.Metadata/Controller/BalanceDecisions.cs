@@ -21,6 +21,7 @@ public sealed class BalanceDecisions
     private readonly MoveQueue _moves = new();
     private readonly Dictionary<int, LoadReport> _loads = [];
     private BrokerPresence _presence = new();
+    private DemotedBrokers _demoted = DemotedBrokers.None;
     private BalanceSurvey? _survey; // the one whose verdict is awaited
     private BalanceGoal? _goal; // of the plan that is being carried out
     private string? _members; // for which that plan was made
@@ -61,6 +62,7 @@ public sealed class BalanceDecisions
         }
         bool hasChanged = _presence.Look(Image, _controller.Sessions, DeadMs, now);
         if (hasChanged || _presence.Away.Length > _presence.Dead.Length) DropPlan("a node has come or gone");
+        FollowDemotions();
         foreach (int id in _loads.Keys)
             if (!Image.Cluster.IsActive(id)) _loads.Remove(id);
         if (_moves.Advance(_controller.View) is not { } records) return _goal is null ? [] : EndPlan(now);
@@ -80,13 +82,14 @@ public sealed class BalanceDecisions
         bool isUneven = members != (BalancedMembers ?? "") && now >= _operatorUntil;
         int[] full = ListFull(now);
         bool isDue = isUneven || full.Length > 0 || _presence.Away.Any(id => Image.Topics.CountReplicas(id) > 0);
-        if (!isDue) Status = null;
+        if (!isDue) Status = _moves.Obstacle;
         if (!isDue || MustWait(now)) return null;
         _surveyAt = now.PlusMs(PeriodMs);
         return _survey = new BalanceSurvey(Image, new(_loads), _presence.Dead, [.. _moves.Running])
         {
             SilentControllers = [.. silentVoters.Where(id => Image.Cluster.Broker(id) is null)],
             Full = full,
+            StuckMoves = _moves.Obstacle,
             Members = isUneven ? members : null,
             WaitsForFollowers = now.MsSince(_presence.ChangedAt) < DeadMs,
         };
@@ -163,7 +166,13 @@ public sealed class BalanceDecisions
     {
         string away = BalanceSurvey.Join(_presence.Away.Except(_presence.Dead));
         string mute = BalanceSurvey.Join(Image.Cluster.Brokers.Keys.Except(_presence.Away).Except(_loads.Keys));
-        if (away.Length > 0)
+        int[] drained = [.. _presence.Away.Intersect(_demoted.Drained)];
+        if (drained is [int first, ..])
+        {
+            Status = $"No move begins, because broker {BalanceSurvey.Join(drained)} is drained and away. A drained broker is not replaced. "
+                + BrokerAvailability.Drained.Remedy(first);
+        }
+        else if (away.Length > 0)
             Status = $"No move begins, because broker {away} is away, and may return within {DeadSetting}.";
         else if (now.MsSince(_presence.ChangedAt) < CalmMs)
             Status = string.Create(CultureInfo.InvariantCulture, $"No move begins until no node has come or gone for {CalmMs / 1000} s.");
@@ -171,6 +180,25 @@ public sealed class BalanceDecisions
             Status = $"No move begins, because broker {mute} has not told its load. Apache Kafka and earlier releases never do.";
         else return false;
         return true;
+    }
+
+    /// <summary>A plan that was made before a broker was demoted or drained may give it something.</summary>
+    private void FollowDemotions()
+    {
+        DemotedBrokers before = _demoted;
+        _demoted = DemotedBrokers.Of(Image.Configs);
+        int[] added = [.. _demoted.Drained.Union(_demoted.Sick).Where(id => !before.Contains(id))];
+        if (added is [int first, ..])
+            DropPlan(string.Create(CultureInfo.InvariantCulture, $"broker {first} is {_demoted.AvailabilityOf(first).ToWord()}"));
+    }
+
+    private string DescribeEnd()
+    {
+        if (_moves.Obstacle is { } obstacle) return obstacle;
+        if (_moves.HasSkipped) return "Some moves have not reached their targets. The next plan has what is left.";
+        if (Status is null) return "The load is even.";
+        if (_moves.Running.Count > 0) return "Nothing is being copied, but some reassignments wait for a broker or a disk.";
+        return "The moves have ended.";
     }
 
     private void DropPlan(string reason)
@@ -184,7 +212,7 @@ public sealed class BalanceDecisions
     {
         List<MetadataRecord> records = [.. _controller.Topics.ElectPreferredLeaders()];
         if (_goal == BalanceGoal.EvenLoad && !_moves.HasSkipped) records.Add(NoteMembers(_members));
-        Status = Status is null ? "The load is even." : "The moves have ended.";
+        Status = DescribeEnd();
         _goal = null;
         _surveyAt = now.PlusMs(2 * PeriodMs); // until then, reports may be from before the last move
         return records;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Sluice.Metadata.Balancing;
 using Sluice.Metadata.Images;
 
@@ -17,9 +18,13 @@ public sealed class BalanceSurvey
     private readonly Dictionary<int, LoadReport> _loads;
     private readonly int[] _dead;
     private readonly HashSet<TopicPartition> _ownMoves;
+    private readonly DemotedBrokers _demoted;
 
     internal BalanceSurvey(MetadataImage image, Dictionary<int, LoadReport> loads, int[] dead, HashSet<TopicPartition> ownMoves) =>
-        (_image, _loads, _dead, _ownMoves) = (image, loads, dead, ownMoves);
+        (_image, _loads, _dead, _ownMoves, _demoted) = (image, loads, dead, ownMoves, DemotedBrokers.Of(image.Configs));
+
+    /// <summary>Why the controller's own reassignments can't end, or null.</summary>
+    internal string? StuckMoves { get; init; }
 
     /// <summary>The voters that are no brokers, and are away.</summary>
     internal int[] SilentControllers { get; init; } = [];
@@ -53,7 +58,7 @@ public sealed class BalanceSurvey
             string reason = $"Broker {Join(missed)} has been away for longer than {BalanceDecisions.DeadSetting}, so others replace it.";
             return new(reason, BalanceGoal.EmptyLeavingBrokers, plan.Moves);
         }
-        BalanceVerdict verdict = Members is null && Full.Length == 0 ? new(null, null, []) : DecideOnLoad(partitions);
+        BalanceVerdict verdict = Members is null && Full.Length == 0 ? new(StuckMoves, null, []) : DecideOnLoad(partitions);
         return plan.Obstacle is null ? verdict : verdict with { Reason = $"{plan.Obstacle} {verdict.Reason}".TrimEnd() };
     }
 
@@ -63,22 +68,38 @@ public sealed class BalanceSurvey
 
     private BalanceVerdict DecideOnLoad(PlannedPartition[] partitions)
     {
-        if (Led.Any(partition => MoveQueue.IsCopying(partition, _image.Cluster))) return Wait("reassignments are under way");
-        BalanceGoal goal = Members is null ? BalanceGoal.RelieveFullDisks : BalanceGoal.EvenLoad;
+        if (Led.Any(partition => MoveQueue.IsCopying(partition, _image.Cluster, _demoted))) return Wait("reassignments are under way");
+
+        // A whole plan would pass over a demoted broker, and still be noted as done for all brokers. Only a full disk can't wait.
+        int[] demoted = [.. _image.Cluster.Brokers.Keys.Where(id => _image.Cluster.IsActive(id) && _demoted.Contains(id))];
+        if (demoted.Length > 0 && Full.Length == 0) return WaitForDemoted(demoted[0]);
+        BalanceGoal goal = Members is null || demoted.Length > 0 ? BalanceGoal.RelieveFullDisks : BalanceGoal.EvenLoad;
         ReplicaMove[] moves = BalancePlanner.Plan(ListBrokers(PlannedBrokerRole.Fenced), partitions, goal).Moves;
-        if (Members is not null) return new(moves.Length > 0 ? $"The load is spread over the brokers {Members}." : null, goal, moves);
+        if (goal == BalanceGoal.EvenLoad)
+            return new(moves.Length > 0 ? $"The load is spread over the brokers {Members}." : null, goal, moves);
         string full = $"The disk of broker {Join(Full)} is more than 80 % full";
         return moves.Length > 0 ? new($"{full}.", goal, moves) : new($"{full}, but no other broker can take its replicas.", null, []);
     }
 
+    private BalanceVerdict WaitForDemoted(int brokerId)
+    {
+        BrokerAvailability availability = _demoted.AvailabilityOf(brokerId);
+        string reason = string.Create(
+            CultureInfo.InvariantCulture,
+            $"The load is not spread while broker {brokerId} is {availability.ToWord()}. {availability.Remedy(brokerId)}");
+        return new(reason, null, []);
+    }
+
+    /// <summary>A demoted or drained broker stays out of the ISR, however well it has caught up.</summary>
     private bool IsCatchingUp(PartitionImage partition) => partition.Isr.Length < partition.Replicas.Length
-        && partition.Replicas.Except(partition.Isr).Except(partition.AddingReplicas).Any(_image.Cluster.IsActive);
+        && partition.Replicas.Except(partition.Isr).Except(partition.AddingReplicas)
+            .Any(id => _image.Cluster.IsActive(id) && !_demoted.Contains(id));
 
     private IEnumerable<PlannedBroker> ListBrokers(PlannedBrokerRole ofDead) =>
         (from broker in _image.Cluster.Brokers.Values
          where broker.IsActive
          let role = broker.AllDirectoriesCordoned ? PlannedBrokerRole.Cordoned : PlannedBrokerRole.Active
-         select new PlannedBroker(broker.Id, broker.Rack, role, _loads[broker.Id].Disk))
+         select new PlannedBroker(broker.Id, broker.Rack, role, _loads[broker.Id].Disk).With(_demoted))
         .Concat(_dead.Select(id => new PlannedBroker(id, _image.Cluster.Broker(id)?.Rack, ofDead)));
 
     private PlannedPartition[] ListPartitions()

@@ -26,8 +26,10 @@ internal sealed class BrokerPresence
         ClusterImage cluster = image.Cluster;
         Away = [.. cluster.Brokers.Keys.Union(image.Topics.BrokersWithReplicas).Where(id => !cluster.IsActive(id))];
 
-        // A broker that recovers its logs is fenced, but sends heartbeats.
-        _silentSince = Away.ToDictionary(static id => id, id => sessions.IsLive(id, now) ? now : _silentSince.GetValueOrDefault(id, now));
+        // A broker that recovers its logs is fenced, but sends heartbeats. A drained broker is expected back, however long it is away.
+        DemotedBrokers demoted = DemotedBrokers.Of(image.Configs);
+        bool IsAccountedFor(int id) => sessions.IsLive(id, now) || demoted.Drained.Contains(id);
+        _silentSince = Away.ToDictionary(static id => id, id => IsAccountedFor(id) ? now : _silentSince.GetValueOrDefault(id, now));
         Dead = Array.FindAll(Away, id => now.MsSince(_silentSince[id]) >= deadMs);
         (Uuid, bool)[] nodes =
         [

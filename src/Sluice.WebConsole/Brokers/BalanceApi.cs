@@ -9,7 +9,16 @@ namespace Sluice.WebConsole.Brokers;
 /// </summary>
 internal static class BalanceApi
 {
+    /// <summary>The most moves in one call that starts them, and in one that judges them.</summary>
     private const int MaxAtOnce = 50;
+
+    private const int MaxJudged = 500;
+
+    /// <summary>The console sets no throttle, so it starts a move only while the cluster has fewer reassignments than this.</summary>
+    private const int MaxReassignments = 10;
+
+    /// <summary>Comparing two lists of replicas takes the square of their length.</summary>
+    private const int MaxReplicas = 1000;
 
     /// <summary>About what the responses of the brokers and the plan take for one partition.</summary>
     private const int BytesOfPartition = 1500;
@@ -17,6 +26,7 @@ internal static class BalanceApi
     public static void Map(Routes routes)
     {
         routes.Get("balance", BrokersJson.Default.BalancePage, PlanAsync);
+        routes.Ask("balance/progress", BrokersJson.Default.ProgressPage, JudgeAsync);
         routes.Change("POST", "balance/moves", MoveAsync);
         routes.Change("POST", "balance/leaders", static call => call.Admin.ElectLeadersAsync(cancellationToken: call.Cancellation));
     }
@@ -39,20 +49,57 @@ internal static class BalanceApi
     private static MoveRow ToRow(ReplicaMove move) =>
         new(move.Partition.Topic, move.Partition.Partition, move.From.Replicas, move.To, move.Bytes);
 
+    private static OpenMove ToOpen(TrackedMove move) => new(ToRow(move.Move), move.HasStarted, move.Mismatches);
+
+    private static TrackedMove ToTracked(OpenMove open)
+    {
+        MoveRow row = open.Move;
+        var from = new PlannedPartition(new TopicPartition(row.Topic, row.Partition), row.From, Bytes: 0);
+        return new TrackedMove(new ReplicaMove(from, row.To), open.HasStarted, open.Mismatches);
+    }
+
+    private static bool IsWellFormed(MoveRow? move) => move is { To.Length: > 0 and <= MaxReplicas } && move.To.Length == move.From.Length;
+
+    /// <summary>Judges the moves that the browser has started, and the next that wait. It starts nothing.</summary>
+    private static async Task<ProgressPage> JudgeAsync(Call call)
+    {
+        OpenMove[] moves = await call.ReadAsync(BrokersJson.Default.OpenMoveArray);
+        if (moves.Length > MaxJudged || !moves.All(static open => IsWellFormed(open?.Move)))
+            throw new ProblemException(400, $"Send at most {MaxJudged} moves, each with as many replicas as its partition has.");
+        var reader = new MoveReader(call.Watch.Controllers);
+        MoveProgress progress = await reader.ReadAsync([.. moves.Select(ToTracked)], call.Cancellation);
+
+        TrackedMove[] startable = progress.FindStartable();
+        TrackedMove[] start = [.. startable.Take(MaxReassignments - reader.ReassignmentCount)];
+        OpenMove[] copying = [.. progress.In(MoveState.Copying).Select(ToOpen)];
+        List<string> waits = [.. progress.ExplainWaits()];
+        if (startable.Length > 0 && start.Length + copying.Length == 0) waits.Add("Moves wait for other reassignments to end.");
+        return new ProgressPage(
+            copying,
+            [.. start.Select(static waiting => ToRow(waiting.Move))],
+            [.. progress.In(MoveState.Waiting).Except(start).Select(ToOpen)],
+            [.. progress.In(MoveState.Superseded).Select(static superseded => ToRow(superseded.Move))],
+            progress.IsOverruled(),
+            [.. waits]);
+    }
+
     private static async Task MoveAsync(Call call)
     {
         MoveRow[] moves = await call.ReadAsync(BrokersJson.Default.MoveRowArray);
-        if (moves.Length is 0 or > MaxAtOnce || moves.Any(static move => move is null || move.To.Length != move.From.Length))
+        if (moves.Length is 0 or > MaxAtOnce || !moves.All(IsWellFormed))
             throw new ProblemException(400, $"Send 1 to {MaxAtOnce} moves, each with as many replicas as its partition has.");
-        var current = await ClusterLoad.ReadReplicasAsync(call.Admin, moves.Select(static one => one.Topic).Distinct(), call.Cancellation);
-        Dictionary<TopicPartition, IReadOnlyList<int>?> targets = [];
-        foreach (MoveRow move in moves)
+        MoveProgress progress = await new MoveReader(call.Watch.Controllers).ReadAsync(
+            [.. moves.Select(static move => ToTracked(new OpenMove(move)))], call.Cancellation);
+        if (progress.Moves.FirstOrDefault(static move => move.Mismatches > 0 || move.State != MoveState.Waiting) is { } outdated)
         {
-            var partition = new TopicPartition(move.Topic, move.Partition);
-            if (!current.TryGetValue(partition, out int[]? replicas) || !replicas.SequenceEqual(move.From))
-                throw new ProblemException(409, $"{partition} has changed since the plan was made. Look at the new plan, and start that.");
-            targets[partition] = move.To;
+            throw new ProblemException(
+                409, $"{outdated.Partition} has changed since the plan was made. Look at the new plan, and start that.");
         }
+        if (progress.FindStartable().Length < moves.Length)
+            throw new ProblemException(400, string.Join(' ', progress.ExplainWaits()));
+
+        Dictionary<TopicPartition, IReadOnlyList<int>?> targets = [];
+        foreach (TrackedMove move in progress.Moves) targets[move.Partition] = move.Move.To;
         call.Audit(string.Join("; ", targets.Select(static target => $"{target.Key} to {string.Join(',', target.Value!)}")));
         foreach (var result in await call.Admin.AlterPartitionReassignmentsAsync(targets, cancellationToken: call.Cancellation))
             result.EnsureSuccess();

@@ -12,4 +12,6 @@ namespace Sluice.WebConsole.Brokers;
 [JsonSerializable(typeof(Page<ReplicaRow>))]
 [JsonSerializable(typeof(BalancePage))]
 [JsonSerializable(typeof(MoveRow[]))]
+[JsonSerializable(typeof(OpenMove[]))]
+[JsonSerializable(typeof(ProgressPage))]
 internal sealed partial class BrokersJson : JsonSerializerContext;

@@ -3,6 +3,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Balancing;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
 using Sluice.Metadata.Balancing;
 
 namespace Sluice.Cli.Commands.Clusters;
@@ -66,16 +67,37 @@ internal sealed class BalanceCommand : FriendlyCommand
         CancellationToken stop = run.Terminal.ListenForStop();
         foreach (int id in leaving) await CordonAsync(cluster, id, run, stop);
         using IDisposable waiting = run.Terminal.Waits.For("the replicas to be copied");
-        await new ClusterBalancer(cluster, progress, run, stop).RunAsync(state.UnderWay, moves, rate);
+        await MoveAsync(state.UnderWay, moves);
         if (leaving.Length > 0)
         {
             // Topics may have been created between the plan and the cordon.
             ReplicaMove[] late = (await ClusterState.ReadAsync(cluster, leaving)).PlanRemovalSince(state);
-            if (late.Length > 0) await new ClusterBalancer(cluster, progress, run, stop).RunAsync([], late, rate);
+            if (late.Length > 0) await MoveAsync([], late);
+            await EnsureEmptyAsync(cluster, leaving, stop);
         }
         progress.Clear();
         if (moves.Length + state.UnderWay.Length > 0) run.Terminal.Out.WriteLine("Done.");
         return ExitCode.Ok;
+
+        async Task MoveAsync(ReplicaMove[] underWay, ReplicaMove[] planned)
+        {
+            var superseded = await new ClusterBalancer(cluster, progress, run, stop).RunAsync(underWay, planned, rate);
+            if (superseded.Count == 0) return;
+            throw new CommandFailedException($"{BalanceReport.DescribeSuperseded(superseded)}\nRun the same command again for a new plan.");
+        }
+    }
+
+    /// <summary>Whoever reads "Done" stops these brokers. One that is not cordoned may have been given replicas meanwhile.</summary>
+    private static async Task EnsureEmptyAsync(BalancedCluster cluster, int[] leaving, CancellationToken stop)
+    {
+        var replicas = await ClusterLoad.ReadReplicasAsync(
+            cluster.Admin, await cluster.Admin.ListTopicsAsync(includeInternal: true, stop), stop);
+        foreach (int id in leaving)
+        {
+            TopicPartition[] left = [.. from partition in replicas where partition.Value.Contains(id) select partition.Key];
+            if (left.Length > 0)
+                throw new CommandFailedException($"Broker {id} still has replicas: {Sentences.List(left)}.\nRun the same command again.");
+        }
     }
 
     /// <summary>A broker that is down or too old can't be cordoned, but can still be emptied.</summary>

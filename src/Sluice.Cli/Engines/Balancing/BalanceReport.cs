@@ -24,13 +24,29 @@ internal static class BalanceReport
                     ? "The brokers that are to be removed have no replicas, so they can be stopped."
                 : "The cluster is balanced: nothing needs to move.");
             foreach (PlannedBroker broker in state.Brokers.Where(static broker => broker.Role == PlannedBrokerRole.Cordoned))
-                to.WriteLine($"Broker {broker.Id} is cordoned (cordoned.log.dirs), so it gets nothing.");
+            {
+                string reason = broker.Demotion == BrokerAvailability.Available ? "cordoned (cordoned.log.dirs)" : broker.Demotion.ToWord();
+                to.WriteLine($"Broker {broker.Id} is {reason}, so it gets nothing.");
+            }
             return;
         }
         foreach (string line in FormatBrokers(state, moves)) to.WriteLine(line);
         if (isDetailed)
             foreach (ReplicaMove move in moves) to.WriteLine(FormatLine(move));
         to.WriteLine(FormatCost(moves));
+    }
+
+    /// <summary>Says which moves have not reached their targets, and what their partitions have instead.</summary>
+    public static string DescribeSuperseded(IEnumerable<TrackedMove> moves)
+    {
+        string[] partitions =
+        [
+            .. from move in moves
+               orderby move.Partition
+               let verb = move.Current!.IsReassigning ? "is moving to" : "is on"
+               select $"{move.Partition} {verb} {string.Join(',', move.Current!.Target)} instead of {string.Join(',', move.Move.To)}",
+        ];
+        return $"The target is not reached, because somebody has cancelled or replaced moves:\n{Sentences.List(partitions)}.";
     }
 
     private static IEnumerable<string> FormatBrokers(ClusterState state, ReplicaMove[] moves)

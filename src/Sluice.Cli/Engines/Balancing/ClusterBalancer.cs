@@ -1,34 +1,52 @@
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
 using Sluice.Metadata.Balancing;
 
 namespace Sluice.Cli.Engines.Balancing;
 
 /// <summary>
-/// Carries out a plan. The cluster copies the replicas by itself; this class only starts moves, a few at a time, and watches them. So
-/// whoever stops it or loses the connection can run the same command again, which makes a plan for what is left.
+/// Carries out a plan. The cluster copies the replicas by itself; this class only starts moves, a few at a time, and lets
+/// <see cref="MoveProgress"/> judge them. So whoever stops it or loses the connection can run the same command again, which makes a plan
+/// for what is left.
 /// </summary>
-internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progress, IReporter reporter, CancellationToken stop)
+internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar bar, IReporter reporter, CancellationToken stop)
 {
     private const int MaxAtOnce = 50;
+
+    /// <summary>Of the waiting moves, one look asks the cluster about so many.</summary>
+    private const int MaxLooks = 2 * MaxAtOnce;
+
     private const int PollMs = 250;
 
-    private readonly Dictionary<TopicPartition, ReplicaMove> _started = [];
-    private readonly HashSet<int> _missedBrokers = [];
+    private readonly MoveReader _reader = new(cluster.Admin);
+    private readonly List<TrackedMove> _copying = [];
+    private readonly List<TrackedMove> _waiting = [];
+    private readonly List<ReplicaMove> _finished = [];
+    private readonly List<TrackedMove> _superseded = [];
+    private readonly HashSet<string> _explainedWaits = [];
     private bool _wasRefused;
 
     /// <summary>Carries out the moves, and waits also for those that are under way already.</summary>
     /// <param name="underWay">The moves that are under way.</param>
     /// <param name="moves">The moves to begin.</param>
     /// <param name="rate">The most bytes per second, or null.</param>
-    /// <exception cref="CommandFailedException">Not all moves have ended. The message says how to go on.</exception>
-    public async Task RunAsync(ReplicaMove[] underWay, ReplicaMove[] moves, long? rate)
+    /// <returns>The moves that were left out, because somebody else had changed their partitions before they started.</returns>
+    /// <exception cref="CommandFailedException">Other moves have not reached their targets. The message says how to go on.</exception>
+    public async Task<IReadOnlyList<TrackedMove>> RunAsync(ReplicaMove[] underWay, ReplicaMove[] moves, long? rate)
     {
-        ReplicaMove[] copying = [.. underWay.Concat(moves).Where(static move => move.Added.Length > 0)];
+        // A partition that is being moved can be in the plan again, and then only its new target counts.
+        HashSet<TopicPartition> moving = [.. underWay.Select(static move => move.Partition)];
+        IEnumerable<ReplicaMove> adopted = underWay.ExceptBy(moves.Select(static move => move.Partition), static move => move.Partition);
+        _copying.AddRange(adopted.Select(static move => new TrackedMove(move, HasStarted: true)));
+        _waiting.AddRange(moves.OrderByDescending(move => moving.Contains(move.Partition)).Select(static move => new TrackedMove(move)));
+
+        ReplicaMove[] copies = [.. underWay.Concat(moves).Where(static move => move.Added.Length > 0)];
         var throttle = new MoveThrottle(cluster);
         try
         {
-            if (rate is { } bytesPerSecond && copying.Length > 0) await throttle.SetAsync(bytesPerSecond, copying);
-            await CarryOutAsync(underWay, moves, isThrottled: rate is not null);
+            if (rate is { } bytesPerSecond && copies.Length > 0) await throttle.SetAsync(bytesPerSecond, copies);
+            await CarryOutAsync(isThrottled: rate is not null);
+            return _superseded;
         }
         finally
         {
@@ -37,87 +55,91 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
         }
     }
 
-    private async Task CarryOutAsync(ReplicaMove[] underWay, ReplicaMove[] moves, bool isThrottled)
+    private async Task CarryOutAsync(bool isThrottled)
     {
-        foreach (ReplicaMove move in underWay) _started[move.Partition] = move;
-        var waiting = new Queue<ReplicaMove>(moves.OrderByDescending(move => _started.ContainsKey(move.Partition)));
         try
         {
-            await WatchAsync(waiting);
-            if (_started.Count > 0) await cluster.Admin.ElectLeadersAsync(cancellationToken: stop);
+            while (_copying.Count + _waiting.Count > 0)
+            {
+                MoveProgress progress = await LookAsync();
+                if (progress.IsOverruled())
+                    throw new CommandFailedException($"{BalanceReport.DescribeSuperseded(_superseded)}\n{Advise(isThrottled)}");
+                await ShowAsync(progress);
+                await StartAsync(progress);
+                if (_copying.Count + _waiting.Count > 0) await Task.Delay(PollMs, stop);
+            }
+            if (_finished.Count > 0) await cluster.Admin.ElectLeadersAsync(cancellationToken: stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            throw new CommandFailedException($"Stopped. {Advise(waiting.Count, isThrottled)}");
+            throw new CommandFailedException($"Stopped. {Advise(isThrottled)}");
         }
         catch (KafkaException e) when (reporter.Explain(e) is { } failure)
         {
-            throw new CommandFailedException($"{failure.Message}\n{Advise(waiting.Count, isThrottled)}") { Code = failure.Code };
+            throw new CommandFailedException($"{failure.Message}\n{Advise(isThrottled)}") { Code = failure.Code };
         }
         if (_wasRefused) throw new CommandFailedException("Some partitions were not moved. Run the same command again to try the rest.");
     }
 
-    /// <summary>Starts moves and waits for them.</summary>
-    private async Task WatchAsync(Queue<ReplicaMove> waiting)
+    /// <summary>The moves that still wait go to the end of the line, so that some which can't start don't hide the others.</summary>
+    private async Task<MoveProgress> LookAsync()
     {
-        while (true)
-        {
-            var listed = await cluster.Admin.ListPartitionReassignmentsAsync(cancellationToken: stop);
-            HashSet<TopicPartition> underWay = [.. listed.Select(static move => move.Partition)];
-            ReplicaMove[] running = [.. _started.Values.Where(move => underWay.Contains(move.Partition))];
-            if (waiting.Count == 0 && running.Length == 0) return;
-
-            // A partition that is being moved can be in the plan again.
-            ReplicaMove[] all = [.. waiting.Concat(_started.Values).DistinctBy(static move => move.Partition)];
-            string note = $"{_started.Count - running.Length} of {all.Length} partitions";
-            progress.Show(await CountCopiedBytesAsync(running), all.Sum(static move => move.Bytes), note);
-            await NameMissedBrokersAsync(running.ExceptBy(waiting.Select(static move => move.Partition), static move => move.Partition));
-
-            // A move that only gets another target takes no further place. Its old target may be dead, and would never make room.
-            int redirected = waiting.Count(move => underWay.Contains(move.Partition));
-            await StartAsync(waiting, Math.Max(redirected, MaxAtOnce - running.Length));
-            await Task.Delay(PollMs, stop);
-        }
+        int looks = Math.Min(_waiting.Count, MaxLooks);
+        MoveProgress progress = await _reader.ReadAsync([.. _copying, .. _waiting.Take(looks)], stop);
+        _waiting.RemoveRange(0, looks);
+        _waiting.AddRange(progress.In(MoveState.Waiting));
+        _copying.Clear();
+        _copying.AddRange(progress.In(MoveState.Copying));
+        _finished.AddRange(progress.In(MoveState.Finished).Select(static finished => finished.Move));
+        _superseded.AddRange(progress.In(MoveState.Superseded));
+        return progress;
     }
 
-    /// <summary>A broker that is down may only be restarting, so the wait goes on.</summary>
-    private async Task NameMissedBrokersAsync(IEnumerable<ReplicaMove> running)
+    /// <summary>A broker that is down may only be restarting, so a wait is explained, and goes on.</summary>
+    private async Task ShowAsync(MoveProgress progress)
     {
-        ClusterDescription now = await cluster.Admin.DescribeClusterAsync(stop);
-        IEnumerable<int> live = now.Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id);
-        foreach (int id in running.SelectMany(static move => move.Added).Except(live).Where(_missedBrokers.Add))
-            cluster.Warn($"Moves wait for broker {id}, which is down. Start it, or end this command and run: sluice cluster remove {id}");
+        foreach (string wait in progress.ExplainWaits().Where(_explainedWaits.Add)) cluster.Warn(wait);
+        long finishedBytes = _finished.Sum(static move => move.Bytes);
+        long openBytes = _copying.Concat(_waiting).Sum(static open => open.Move.Bytes);
+        string note = $"{_finished.Count} of {_finished.Count + _copying.Count + _waiting.Count} partitions";
+        bar.Show(finishedBytes + await CountCopiedBytesAsync(), finishedBytes + openBytes, note);
     }
 
     /// <summary>Ctrl-C does not end it, so that the advice can say how many moves have started.</summary>
-    private async Task StartAsync(Queue<ReplicaMove> waiting, int most)
+    private async Task StartAsync(MoveProgress progress)
     {
-        var next = new List<ReplicaMove>();
-        while (next.Count < most && waiting.TryDequeue(out ReplicaMove? move)) next.Add(move);
-        foreach (ReplicaMove move in next) _started[move.Partition] = move;
-        foreach (TopicPartition refused in await cluster.ReassignAsync(next, static move => move.To, "was not moved"))
-        {
-            _started.Remove(refused);
-            _wasRefused = true;
-        }
+        // A move that only gets another target takes no further place. Its old target may be dead, and would never make room.
+        ILookup<bool, TrackedMove> byRedirection = progress.FindStartable().ToLookup(static move => move.Current!.IsReassigning);
+        TrackedMove[] next = [.. byRedirection[true], .. byRedirection[false].Take(MaxAtOnce - _copying.Count)];
+        if (next.Length == 0) return;
+
+        TopicPartition[] refused =
+            await cluster.ReassignAsync(next.Select(static waiting => waiting.Move), static move => move.To, "was not moved");
+        _wasRefused |= refused.Length > 0;
+        HashSet<TopicPartition> sent = [.. next.Select(static move => move.Partition)];
+        _waiting.RemoveAll(move => sent.Contains(move.Partition));
+        _copying.AddRange(from move in next where !refused.Contains(move.Partition) select move with { HasStarted = true });
     }
 
-    /// <summary>Returns the bytes of all moves that have ended, and what the new replicas of the others have so far.</summary>
-    private async Task<long> CountCopiedBytesAsync(ReplicaMove[] running)
+    /// <summary>Returns what the new replicas of the moves that are being copied have so far.</summary>
+    private async Task<long> CountCopiedBytesAsync()
     {
+        ReplicaMove[] moves = [.. _copying.Select(static copying => copying.Move)];
         var sizes = await cluster.ReadSizesAsync(
-            running.SelectMany(static move => move.Added), [.. running.Select(static move => move.Partition)], stop);
+            moves.SelectMany(static move => move.Added), [.. moves.Select(static move => move.Partition)], stop);
         IEnumerable<long> growing =
-            from move in running
-            join one in sizes on move.Partition equals one.Replica.Partition
-            where move.Added.Contains(one.Broker)
-            select Math.Min(move.From.Bytes, one.Replica.SizeBytes);
-        return _started.Values.Except(running).Sum(static move => move.Bytes) + growing.Sum();
+            from move in moves
+            join size in sizes on move.Partition equals size.Replica.Partition
+            where move.Added.Contains(size.Broker)
+            select Math.Min(move.From.Bytes, size.Replica.SizeBytes);
+        return growing.Sum();
     }
 
-    private string Advise(int waiting, bool wasThrottled) =>
-        $"The moves that have started continue{(wasThrottled ? ", without the throttle" : "")}. "
-        + $"Partitions that have not started: {waiting}.\n"
-        + "to continue  run the same command again\n"
-        + $"to cancel    sluice cluster balance --cancel --bootstrap-server {cluster.Address}";
+    private string Advise(bool wasThrottled)
+    {
+        string rest = $"Partitions that have not started: {_waiting.Count}.\nto continue  run the same command again";
+        if (_copying.Count == 0) return rest;
+        return $"The moves that have started continue{(wasThrottled ? ", without the throttle" : "")}. {rest}\n"
+            + $"to cancel    sluice cluster balance --cancel --bootstrap-server {cluster.Address}";
+    }
 }

@@ -186,6 +186,51 @@ public sealed class BalanceDecisionsTests
         AssertSaid("broker 6 has not told its load");
     }
 
+    [Theory]
+    [InlineData(DemotedBrokers.DrainedSetting, "drained")]
+    [InlineData(DemotedBrokers.SickSetting, "demoted")]
+    public void A_new_broker_is_filled_only_when_it_is_no_longer_demoted(string setting, string word)
+    {
+        Start(6);
+        _harness.Append([ClusterSetting.Record(setting, "6")]);
+        Pass(minutes: 30);
+        Assert.Equal(0, Copies);
+        AssertSaid($"The load is not spread while broker 6 is {word}.");
+        _harness.Append([ClusterSetting.Record(setting, null)]);
+        Pass(minutes: 20);
+        Assert.Equal(10, Replicas(6));
+    }
+
+    [Fact]
+    public void A_plan_stops_when_its_target_is_drained()
+    {
+        BeginToFill(6);
+        _harness.Append([ClusterSetting.Record(DemotedBrokers.DrainedSetting, "6")]);
+        Pass(minutes: 30);
+        Assert.Equal(2, Copies);
+        AssertSaid("while broker 6 is drained");
+    }
+
+    [Fact]
+    public void A_drained_broker_is_not_taken_for_dead_however_long_it_is_away()
+    {
+        _harness.Append([ClusterSetting.Record(DemotedBrokers.DrainedSetting, "5")]);
+        _running.Remove(5);
+        Pass(minutes: 60);
+        Assert.Equal(0, Copies);
+        AssertSaid("broker 5 is drained and away");
+    }
+
+    [Fact]
+    public void A_dead_broker_is_replaced_by_others_than_the_drained_one()
+    {
+        int before = Replicas(4);
+        _harness.Append([ClusterSetting.Record(DemotedBrokers.DrainedSetting, "4")]);
+        _running.Remove(5);
+        Pass(minutes: 40);
+        Assert.Equal((before, 0), (Replicas(4), Replicas(5)));
+    }
+
     private void AssertSaid(string text) => Assert.Contains(_said, line => line.Contains(text, StringComparison.Ordinal));
 
     private int Replicas(int broker) => Topic.Partitions.Count(partition => partition.Replicas.Contains(broker));

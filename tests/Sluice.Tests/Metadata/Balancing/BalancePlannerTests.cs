@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Metadata.Balancing;
+using Sluice.Metadata.Images;
 using Xunit;
 
 namespace Sluice.Tests.Metadata.Balancing;
@@ -60,6 +61,22 @@ public sealed class BalancePlannerTests
         BalancePlan plan = BalancePlanner.Plan([new(1, Role: Leaving), new(2, Disk: new(10 * GiB, 0))], Topic("orders", 12, GiB, 1));
         Assert.Equal(9, plan.Moves.Length);
         Assert.Contains("no other broker has room", plan.Obstacle, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_drained_broker_gets_neither_replicas_nor_leaderships()
+    {
+        PlannedBroker[] brokers = [new(1), new PlannedBroker(2).With(new DemotedBrokers([], [2])), new(3)];
+        PlannedPartition[] partitions = [.. Topic("single", 6, GiB, 1), .. Topic("shared", 6, GiB, 1, 2)];
+        Assert.Equal(new BrokerLoad(6, 0, 6 * GiB), BrokerLoad.After(partitions, Plan(brokers, partitions))[2]);
+    }
+
+    [Fact]
+    public void A_broker_that_cannot_be_emptied_because_of_a_drain_says_so()
+    {
+        PlannedBroker[] brokers = [new(1, Role: Leaving), new PlannedBroker(2).With(new DemotedBrokers([], [2]))];
+        string? obstacle = BalancePlanner.Plan(brokers, [Partition(0, GiB, 1)]).Obstacle;
+        Assert.Contains("Broker 2 gets nothing while it is drained.", obstacle, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -44,6 +44,11 @@ export function BalancePage() {
             </span>{" "}
             Keep this tab open. Otherwise only the moves that have begun are finished.
           </Notice>
+          {run.waits.map(wait => (
+            <Notice key={wait} tone="warn">
+              {wait}
+            </Notice>
+          ))}
           <Brokers plan={run.plan} />
         </Section>
       ) : (
@@ -66,7 +71,7 @@ function NewPlan() {
           {plan.warnings.length > 0 && <Notice tone="warn">{plan.warnings.join(" ")}</Notice>}
           {plan.underWay > 0 && (
             <Notice>
-              The plan begins after <Link to="/quorum">{format.plural(plan.underWay, "move")} under way</Link>.
+              The plan is made for the result of <Link to="/quorum">{format.plural(plan.underWay, "move")} under way</Link>.
             </Notice>
           )}
           <Section title="Before and after">

@@ -64,3 +64,18 @@ export interface Plan {
   underWay: number;
   warnings: string[];
 }
+
+/** A move that has not ended. It goes back to the console's server as it came, with all that the server has added. */
+export interface OpenMove {
+  move: Move;
+  hasStarted?: boolean;
+}
+
+export interface Progress {
+  copying: OpenMove[];
+  start: Move[];
+  waiting: OpenMove[];
+  superseded: Move[];
+  isOverruled: boolean;
+  waits: string[];
+}

@@ -21,8 +21,13 @@ export const apiPath = (path: string, query?: Query) => href(`/api/v1/${path}`, 
 
 export const get = <T>(path: string, query?: Query, signal?: AbortSignal) => send<T>(apiPath(path, query), { signal });
 
+const headers = { "X-Sluice": "1", "Content-Type": "application/json" };
+
+/** For a question that is too long for a URL. It changes nothing, so nothing is loaded again. */
+export const ask = <T>(path: string, body: unknown, signal?: AbortSignal) =>
+  send<T>(apiPath(path), { method: "POST", headers, body: JSON.stringify(body), signal });
+
 export async function change<T = void>(method: "POST" | "PUT" | "DELETE", path: string, body?: unknown, query?: Query) {
-  const headers = { "X-Sluice": "1", "Content-Type": "application/json" };
   const result = await send<T>(apiPath(path, query), { method, headers, body: body == null ? undefined : JSON.stringify(body) });
   // The caller comes first, because it may leave the page of what it has deleted.
   setTimeout(() => changes.set(changes.get() + 1));

@@ -1,0 +1,7 @@
+namespace Sluice.Metadata.Balancing;
+
+/// <summary>What a cluster says about the replicas of a partition.</summary>
+/// <param name="Target">The replicas, or those that it will have when its reassignment has ended.</param>
+/// <param name="IsReassigning">True if a reassignment is under way.</param>
+/// <param name="HasLeader">False if there is nobody to copy from.</param>
+internal sealed record CurrentReplicas(int[] Target, bool IsReassigning, bool HasLeader = true);
