@@ -91,6 +91,7 @@ internal sealed class LibrdkafkaLoad : LibraryLoad
                 Console.WriteLine($"    {book.Waits.Client}: {failure.Message}");
             }
         }
+        consumer.Close();
     }
 
     private void Commit()

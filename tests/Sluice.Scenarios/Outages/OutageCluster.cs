@@ -115,14 +115,17 @@ internal sealed class OutageCluster : ProcessCluster
         return All[id - 1];
     }
 
-    /// <summary>Creates topics whose partitions have these replicas, and waits until they have leaders.</summary>
+    /// <summary>Creates topics whose partitions have these replicas, and waits until all brokers know them.</summary>
     public async Task CreateTopicsAsync(IReadOnlyList<int>[] replicas, params string[] names)
     {
         await WaitUntilAsync("the topics are created", async () =>
             (await Admin.CreateTopicsAsync(names.Select(name => new NewTopic(name) { Replicas = replicas })))
                 .All(static topic => topic.IsSuccess || topic.Error?.Code == ErrorCode.TopicAlreadyExists));
-        await WaitUntilAsync("the topics are known", async () =>
-            (await Admin.DescribeTopicsAsync(names)).All(static topic => topic.IsSuccess));
+
+        // A consumer of librdkafka that is told of no such topic asks again only after minutes.
+        await using KafkaClient client = ConnectAs("campaign");
+        foreach ((OutageNode broker, string name) in from broker in Brokers from name in names select (broker, name))
+            await WaitUntilAsync($"{broker.Name} knows {name}", async () => await AskForLeaderAsync(client, broker, name) is not null);
     }
 
     /// <summary>Lets the first of these brokers coordinate all groups and transactions. Both topics have only one partition.</summary>
