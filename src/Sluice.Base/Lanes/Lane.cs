@@ -25,6 +25,11 @@ public abstract class Lane
     public abstract bool IsCurrent { get; }
 
     /// <summary>
+    /// Where the server shows which I/O the lane waits for. It is kept here, because a look-up would slow down each write.
+    /// </summary>
+    internal object? IoSlot { get; set; }
+
+    /// <summary>
     /// Posts work, from any thread. Returns false if the mailbox is full. The caller must then refuse what it was about to do.
     /// </summary>
     public abstract bool TryPost(ILaneWork work);

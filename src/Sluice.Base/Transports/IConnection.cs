@@ -55,6 +55,8 @@ public interface IConnection : IDisposable
     {
     }
 
-    /// <summary>Tells the peer that no more bytes will follow.</summary>
+    /// <summary>
+    /// Tells the peer that no more bytes will follow. On a transport's own connection, another lane may call this until it is disposed.
+    /// </summary>
     void ShutdownSend();
 }

@@ -35,7 +35,8 @@ public sealed class BrokerDecisions
         ControllerView view = _controller.View;
         bool isNews = view.Image.Cluster.Broker(request.BrokerId)?.Epoch == request.BrokerEpoch
             && view.Reports.OnHeartbeat(request, view.Image.Topics, now);
-        ControllerResult<BrokerHeartbeatResponse> result = BrokerHeartbeats.Decide(view, _controller.Sessions, request, nextOffset, now);
+        ControllerResult<BrokerHeartbeatResponse> result =
+            BrokerHeartbeats.Decide(view, _controller.Sessions, request, nextOffset, now, _controller.Demotions.MayUnfence(request));
         result.Response.WantsLoad = result.Response.ErrorCode == 0 && _controller.Balance.OnHeartbeat(request, now);
         if (!isNews) return result;
 

@@ -13,9 +13,9 @@ namespace Sluice.Metadata.Controller;
 /// </summary>
 internal static class BrokerHeartbeats
 {
-    /// <summary>Decides on one heartbeat.</summary>
+    /// <summary>Decides on one heartbeat. A fenced broker stays so unless <paramref name="mayUnfence"/> is true.</summary>
     public static ControllerResult<BrokerHeartbeatResponse> Decide(
-        ControllerView view, BrokerSessions sessions, BrokerHeartbeatRequest request, long nextOffset, Instant now)
+        ControllerView view, BrokerSessions sessions, BrokerHeartbeatRequest request, long nextOffset, Instant now, bool mayUnfence = true)
     {
         BrokerImage? broker = view.Image.Cluster.Broker(request.BrokerId);
         if (broker is null || broker.Epoch != request.BrokerEpoch)
@@ -27,7 +27,7 @@ internal static class BrokerHeartbeats
         // A lost directory and a new state can affect the same partitions, and both are computed from the same image. So the state changes
         // with the next heartbeat.
         bool hasLostDirectory = AddLostDirectories(view, broker, request, records);
-        BrokerState next = hasLostDirectory ? before : GetNextState(view, sessions, broker, request, caughtUp);
+        BrokerState next = hasLostDirectory ? before : GetNextState(view, sessions, broker, request, isReady: caughtUp && mayUnfence);
         switch (next)
         {
             case BrokerState.Fenced when before == BrokerState.Unfenced:
@@ -67,13 +67,13 @@ internal static class BrokerHeartbeats
     };
 
     private static BrokerState GetNextState(
-        ControllerView view, BrokerSessions sessions, BrokerImage broker, BrokerHeartbeatRequest request, bool caughtUp)
+        ControllerView view, BrokerSessions sessions, BrokerImage broker, BrokerHeartbeatRequest request, bool isReady)
     {
         switch (GetState(broker))
         {
             case BrokerState.Fenced:
                 if (request.WantShutDown) return BrokerState.ShutdownNow;
-                return !request.WantFence && caughtUp ? BrokerState.Unfenced : BrokerState.Fenced;
+                return !request.WantFence && isReady ? BrokerState.Unfenced : BrokerState.Fenced;
             case BrokerState.Unfenced:
                 if (request.WantFence) return request.WantShutDown ? BrokerState.ShutdownNow : BrokerState.Fenced;
                 if (!request.WantShutDown) return BrokerState.Unfenced;
@@ -82,7 +82,11 @@ internal static class BrokerHeartbeats
                 if (LeaderAndIsrChanges.LeadsAny(view.Image, broker.Id)) return BrokerState.ControlledShutdown;
                 long must = sessions.ControlledShutdownOffset(broker.Id);
                 foreach (BrokerImage other in view.Image.Cluster.Brokers.Values)
-                    if (other.IsActive && sessions.MetadataOffset(other.Id) < must) return BrokerState.ControlledShutdown;
+                {
+                    // A sick broker may not get the metadata for a long time.
+                    bool mustKnow = other.IsActive && !view.Demoted.Sick.Contains(other.Id);
+                    if (mustKnow && sessions.MetadataOffset(other.Id) < must) return BrokerState.ControlledShutdown;
+                }
                 return BrokerState.ShutdownNow;
         }
     }

@@ -27,6 +27,7 @@ public sealed class Controller
         Configs = new ConfigDecisions(this);
         Tokens = new DelegationTokenDecisions(this);
         Balance = new BalanceDecisions(this);
+        Demotions = new DemotionDecisions(this);
     }
 
     /// <summary>The state after all records that were appended, whether they are committed or not.</summary>
@@ -40,6 +41,7 @@ public sealed class Controller
     public ConfigDecisions Configs { get; }
     public DelegationTokenDecisions Tokens { get; }
     public BalanceDecisions Balance { get; }
+    internal DemotionDecisions Demotions { get; }
 
     /// <summary>The state and the settings that decisions look at.</summary>
     public ControllerView View { get; private set; }

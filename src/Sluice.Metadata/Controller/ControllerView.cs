@@ -16,11 +16,14 @@ public sealed class ControllerView
         Image = image;
         Settings = settings;
         Layers = new BrokerConfigLayers(image.Configs, settings.NodeId, settings.StaticSettings);
+        Demoted = DemotedBrokers.Of(image.Configs);
     }
 
     public MetadataImage Image { get; }
     public ControllerSettings Settings { get; }
     public BrokerConfigLayers Layers { get; }
+
+    internal DemotedBrokers Demoted { get; }
 
     /// <summary>What brokers have said about their logs. Unlike the rest, it belongs to the controller, and heartbeats change it.</summary>
     internal BrokerReports Reports { get; init; } = new();

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol;
@@ -12,8 +13,10 @@ namespace Sluice.Metadata.Controller;
 /// </summary>
 internal static class IsrChanges
 {
-    public static ControllerResult<AlterPartitionResponse> Decide(ControllerView view, AlterPartitionRequest request, short version)
+    public static ControllerResult<AlterPartitionResponse> Decide(
+        ControllerView view, AlterPartitionRequest request, short version, HealthVerdict? health = null)
     {
+        bool isLeaderSick = health?.FindHarm(request.BrokerId) is not null;
         var response = new AlterPartitionResponse { Topics = [] };
         List<MetadataRecord> records = [];
         HashSet<(Uuid, int)> named = [];
@@ -26,7 +29,7 @@ internal static class IsrChanges
             foreach (AlterPartitionRequestPartition partition in topic.Partitions)
             {
                 result.Partitions.Add(named.Add((topic.TopicId, partition.PartitionIndex))
-                    ? Alter(view, request.BrokerId, view.Image.Topics.Find(topic.TopicId), partition, version, records)
+                    ? Alter(view, (request.BrokerId, isLeaderSick), view.Image.Topics.Find(topic.TopicId), partition, version, records)
                     : new() { PartitionIndex = partition.PartitionIndex, ErrorCode = (short)ErrorCode.InvalidRequest, Isr = [] });
             }
             response.Topics.Add(result);
@@ -35,9 +38,10 @@ internal static class IsrChanges
     }
 
     private static AlterPartitionResponsePartition Alter(
-        ControllerView view, int brokerId, TopicImage? topic, AlterPartitionRequestPartition request, short version,
+        ControllerView view, (int Id, bool IsSick) leader, TopicImage? topic, AlterPartitionRequestPartition request, short version,
         List<MetadataRecord> records)
     {
+        int brokerId = leader.Id;
         var result = new AlterPartitionResponsePartition { PartitionIndex = request.PartitionIndex, Isr = [] };
         List<(int Id, long Epoch)> isr = version >= 3
             ? request.NewIsrWithEpochs.ConvertAll(replica => (replica.BrokerId, replica.BrokerEpoch))
@@ -46,11 +50,17 @@ internal static class IsrChanges
         ErrorCode code = topic is null ? ErrorCode.UnknownTopicId
             : before is null ? ErrorCode.UnknownTopicOrPartition
             : Check(view, brokerId, before, request, isr);
+        if (code == ErrorCode.None && AddsBarredReplica(view, topic!.Name, before!, isr)) code = ErrorCode.IneligibleReplica;
         result.ErrorCode = (short)code;
         if (code != ErrorCode.None) return result;
+
+        // If a sick leader finds all its followers behind, the fault is its own. They have all committed records, so one of them leads.
+        bool handsOver = leader.IsSick && isr.Count == 1
+            && before!.Isr.Any(id => id != brokerId && !view.Demoted.Contains(id) && view.IsOnline(before, id));
         var change = new PartitionChange(view, topic!.Name, topic.Id, request.PartitionIndex, before!)
         {
-            TargetIsr = isr.ConvertAll(replica => replica.Id),
+            TargetIsr = handsOver ? [.. before!.Isr] : isr.ConvertAll(replica => replica.Id),
+            Demoted = handsOver ? view.Demoted.WithSick(brokerId) : view.Demoted,
             TargetRecoveryState = (LeaderRecoveryState)request.LeaderRecoveryState,
             Election = view.ElectionFor(topic.Name),
         };
@@ -73,6 +83,12 @@ internal static class IsrChanges
         return result;
     }
 
+    private static bool AddsBarredReplica(ControllerView view, string topic, PartitionImage before, List<(int Id, long Epoch)> isr)
+    {
+        int minInSyncReplicas = view.MinInSyncReplicas(topic);
+        return isr.Exists(replica => IsrBarriers.KeepOut(replica.Id, before, view.Demoted, minInSyncReplicas));
+    }
+
     private static ErrorCode Check(
         ControllerView view, int brokerId, PartitionImage before, AlterPartitionRequestPartition request, List<(int Id, long Epoch)> isr)
     {
@@ -93,7 +109,6 @@ internal static class IsrChanges
         {
             BrokerImage? member = view.Image.Cluster.Broker(id);
             if (member is not { IsActive: true } || (epoch != -1 && epoch != member.Epoch)) return ErrorCode.IneligibleReplica;
-            if (before.DirectoryOf(id) == ReplicaDirectories.Damaged && !before.Isr.Contains(id)) return ErrorCode.IneligibleReplica;
         }
         return ErrorCode.None;
     }

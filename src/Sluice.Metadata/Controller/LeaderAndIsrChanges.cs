@@ -49,6 +49,21 @@ internal static class LeaderAndIsrChanges
         }
     }
 
+    /// <summary>Lets the demoted brokers give up the leaderships and the ISRs that can do without them.</summary>
+    public static void AddDemoted(ControllerView view, List<MetadataRecord> records)
+    {
+        if (view.Demoted.IsEmpty) return;
+        foreach (TopicImage topic in view.Image.Topics.ByName.Values)
+        {
+            for (int i = 0; i < topic.Partitions.Length; i++)
+            {
+                PartitionImage partition = topic.Partitions[i];
+                if (!partition.HasLeader || !partition.Isr.Any(view.Demoted.Contains)) continue;
+                if (new PartitionChange(view, topic.Name, topic.Id, i, partition).Build() is { } record) records.Add(record);
+            }
+        }
+    }
+
     /// <summary>Returns true if the broker leads any partition.</summary>
     public static bool LeadsAny(MetadataImage image, int brokerId)
     {

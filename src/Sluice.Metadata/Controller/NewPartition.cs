@@ -11,12 +11,14 @@ internal static class NewPartition
 {
     /// <summary>
     /// Creates the first state of a partition with these replicas. The in-sync replicas are those on active brokers, and the first of them
-    /// leads. Returns an error if none of the brokers is active.
+    /// leads. Demoted brokers count only if there are no others; they join later if the ISR needs them. Returns an error if none of the
+    /// brokers is active.
     /// </summary>
     public static ApiError TryCreate(ControllerView view, int partition, IReadOnlyList<int> replicas, out PartitionImage? created)
     {
         created = null;
         List<int> isr = replicas.Where(view.Image.Cluster.IsActive).ToList();
+        if (!isr.TrueForAll(view.Demoted.Contains)) isr.RemoveAll(view.Demoted.Contains);
         if (isr.Count == 0)
         {
             return new(ErrorCode.InvalidReplicaAssignment, string.Create(

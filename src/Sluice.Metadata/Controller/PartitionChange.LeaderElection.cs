@@ -33,7 +33,7 @@ internal sealed partial class PartitionChange
 
     private (int Leader, bool Unclean) ElectPreferred()
     {
-        if (TargetReplicas.Count > 0 && MayLead(TargetReplicas[0])) return (TargetReplicas[0], false);
+        if (TargetReplicas.Count > 0 && ShouldLead(TargetReplicas[0])) return (TargetReplicas[0], false);
         return ElectAny(evenUncleanly: false);
     }
 
@@ -41,9 +41,7 @@ internal sealed partial class PartitionChange
 
     private (int Leader, bool Unclean) ElectAny(bool evenUncleanly)
     {
-        if (_before.HasLeader && MayLead(_before.Leader)) return (_before.Leader, false);
-        foreach (int replica in TargetReplicas)
-            if (MayLead(replica)) return (replica, false);
+        if ((FindLeader(ShouldLead) ?? FindLeader(MayLead)) is { } leader) return (leader, false);
         if (BestLog is { } best && TargetReplicas.Contains(best)) return (best, !TargetIsr.Contains(best));
         if (_view.Reports.CanCompare(_before)) return (PartitionImage.NoLeader, false);
         if (_elr && TargetIsr.Count == 0 && _elrTarget.Count == 0 && _before.LastKnownElr.Length == 1
@@ -56,6 +54,17 @@ internal sealed partial class PartitionChange
         }
         return (PartitionImage.NoLeader, false);
     }
+
+    /// <summary>Returns the current leader if it qualifies, and else the first replica that does.</summary>
+    private int? FindLeader(Func<int, bool> qualifies)
+    {
+        if (_before.HasLeader && qualifies(_before.Leader)) return _before.Leader;
+        foreach (int replica in TargetReplicas)
+            if (qualifies(replica)) return replica;
+        return null;
+    }
+
+    private bool ShouldLead(int replica) => !Demoted.Contains(replica) && MayLead(replica);
 
     private bool MayLead(int replica) =>
         (TargetIsr.Contains(replica) || (TargetIsr.Count == 0 && _elrTarget.Contains(replica)))

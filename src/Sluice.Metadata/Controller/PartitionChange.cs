@@ -6,8 +6,8 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Metadata.Controller;
 
 /// <summary>
-/// Creates the record for one change of a partition. Ends a reassignment if that is possible, updates the eligible leader replicas
-/// (KIP-966), and then elects a leader. The record has only what changes. Each object is used once.
+/// Creates the record for one change of a partition. Ends a reassignment if that is possible, takes demoted brokers out of the ISR,
+/// updates the eligible leader replicas (KIP-966), and then elects a leader. The record has only what changes. Each object is used once.
 /// </summary>
 internal sealed partial class PartitionChange
 {
@@ -16,6 +16,7 @@ internal sealed partial class PartitionChange
 
     private readonly ControllerView _view;
     private readonly PartitionImage _before;
+    private readonly string _topic;
     private readonly int _minIsr;
     private readonly bool _elr;
     private List<int> _elrTarget;
@@ -25,6 +26,8 @@ internal sealed partial class PartitionChange
     {
         _view = view;
         _before = before;
+        _topic = topic;
+        Demoted = view.Demoted;
         TopicId = topicId;
         PartitionId = partitionId;
         _elr = view.EligibleLeaderReplicas;
@@ -56,6 +59,9 @@ internal sealed partial class PartitionChange
     public Func<int, bool> IsAcceptable { get; set; }
     public ElectionKind Election { get; set; } = ElectionKind.Online;
 
+    /// <summary>The brokers that lead only if no other can, and are in the ISR only if it needs them.</summary>
+    public DemotedBrokers Demoted { get; init; }
+
     /// <summary>The replica that leads if none is known to have all committed records, because it has the best log.</summary>
     public int? BestLog { get; init; }
 
@@ -75,6 +81,7 @@ internal sealed partial class PartitionChange
     {
         var record = new PartitionChangeRecord { TopicId = TopicId, PartitionId = PartitionId };
         CompleteReassignment();
+        RemoveDemoted();
         UpdateEligible();
         Elect(record);
         if ((TargetIsr.Count > 0 || _elr) && !TargetIsr.SequenceEqual(_before.Isr)) record.Isr = TargetIsr;
@@ -100,6 +107,14 @@ internal sealed partial class PartitionChange
         TargetReplicas = replicas;
         TargetRemoving = [];
         TargetAdding = [];
+    }
+
+    /// <summary>A replica that could not lead doesn't count, so the partition is sure to have a leader afterwards.</summary>
+    private void RemoveDemoted()
+    {
+        if (Demoted.IsEmpty || !TargetIsr.Exists(Demoted.Contains)) return;
+        if (Demoted.AreDispensableIn([.. TargetIsr.Where(MayLead)], _view.MinInSyncReplicas(_topic)))
+            TargetIsr = TargetIsr.FindAll(replica => !Demoted.Contains(replica));
     }
 
     private void UpdateEligible()

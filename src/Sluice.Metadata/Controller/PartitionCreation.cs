@@ -44,10 +44,12 @@ internal static class PartitionCreation
     {
         if (count > ControllerView.MaxRecordsPerOperation)
             return new(ErrorCode.PolicyViolation, "Excessively large number of partitions per request.");
-        var placer = new ReplicaPlacer(
-            view.Image.Cluster.Brokers.Values.Where(broker => !broker.AllDirectoriesCordoned)
-                .Select(broker => new UsableBroker(broker.Id, broker.Rack, !broker.IsActive)),
-            random);
+        BrokerImage[] brokers = [.. view.Image.Cluster.Brokers.Values.Where(broker => !broker.AllDirectoriesCordoned)];
+
+        // A demoted broker gets a new replica only if the replication factor can't be had without it.
+        BrokerImage[] fit = Array.FindAll(brokers, broker => !view.Demoted.Contains(broker.Id));
+        if (fit.Length >= replicationFactor && Array.Exists(fit, static broker => broker.IsActive)) brokers = fit;
+        var placer = new ReplicaPlacer(brokers.Select(broker => new UsableBroker(broker.Id, broker.Rack, !broker.IsActive)), random);
         if (placer.Check(replicationFactor) is { } reason)
             return new(
                 ErrorCode.InvalidReplicationFactor,

@@ -35,7 +35,7 @@ public sealed class TopicDecisions
         PreferredAndUncleanElections.Decide(_controller.View, request, version);
 
     public ControllerResult<AlterPartitionResponse> AlterPartition(AlterPartitionRequest request, short version) =>
-        IsrChanges.Decide(_controller.View, request, version);
+        IsrChanges.Decide(_controller.View, request, version, _controller.Demotions.Verdict);
 
     public ControllerResult<AssignReplicasToDirsResponse> AssignDirectories(AssignReplicasToDirsRequest request) =>
         DirectoryAssignments.Decide(_controller.View, request);

@@ -38,4 +38,17 @@ internal sealed record DemotedBrokers(ImmutableArray<int> Sick, ImmutableArray<i
     }
 
     public bool Contains(int brokerId) => Sick.Contains(brokerId) || Drained.Contains(brokerId);
+
+    /// <summary>
+    /// Returns true if the other members of an ISR are enough to commit records. Otherwise a demoted broker stays in the ISR, and may
+    /// rejoin it: a slow partition is better than one that refuses writes.
+    /// </summary>
+    public bool AreDispensableIn(ReadOnlySpan<int> isr, int minInSyncReplicas)
+    {
+        int others = 0;
+        foreach (int id in isr) others += Contains(id) ? 0 : 1;
+        return others >= minInSyncReplicas;
+    }
+
+    public DemotedBrokers WithSick(int brokerId) => Sick.Contains(brokerId) ? this : this with { Sick = Sick.Add(brokerId) };
 }

@@ -4,9 +4,7 @@ request DescribeCluster key 60 v0-2 flexible v0+
   EndpointType                        int8          v1+ =1 strict
   IncludeFencedBrokers                bool          v2+ strict
   IncludeFindings                     bool          v0+ tag21340  # only Sluice
-  WantsVitals                         bool          v0+ tag21341  # only Sluice: the request is a probe of another node
-  ProberId                            int32         v0+ tag21342
-  Vitals                              bytes?        v0+ tag21343 =null  # the prober's NodeVitals, which only voters get
+  Vitals                              bytes?        v0+ tag21341 =null  # only Sluice: the NodeVitals of a node that probes this one
 
 response DescribeCluster key 60 v0-2 flexible v0+
   ThrottleTimeMs               int32
@@ -29,7 +27,7 @@ response DescribeCluster key 60 v0-2 flexible v0+
     Cause         string
     Effect        string
     Remedy        string
-  Probe                        struct        v0+ tag21341  # only Sluice, and only if the request has WantsVitals
+  Probe                        struct        v0+ tag21341  # only Sluice, and only if the request has Vitals
     IsIncluded      bool
     WallClockMs     int64
     MetadataOffset  int64  # of the responder's newest image

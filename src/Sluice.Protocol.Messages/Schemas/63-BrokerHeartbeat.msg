@@ -22,6 +22,7 @@ request BrokerHeartbeat key 63 v0-2 flexible v0+
     Bytes           int64
   TotalBytes             int64         v0+ tag10002
   UsableBytes            int64         v0+ tag10003
+  HasVitals              bool          v0+ tag10004
 
 response BrokerHeartbeat key 63 v0-2 flexible v0+
   ThrottleTimeMs  int32

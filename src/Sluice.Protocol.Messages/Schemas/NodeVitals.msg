@@ -6,20 +6,21 @@ data NodeVitals v0 flexible v0+
   IsRefusingClients  bool
   ClockOffsetMs      int64   # how far its clock is ahead of the majority; 0 while they agree
   BusyPercent        int8    # how often its lanes have recently had to wait for a processor
-  StalledLane        string  # the lane for requests that has not responded for longest
+  StalledLane        string  # the processor loop that has not responded for longest
   StalledLaneMs      int32
+  ReachedListeners   []string  # the listeners on which it reaches every active broker that it probes
   Disks              []Disk
     Path                 string
-    Operation            int8   # of the oldest unfinished I/O
-    OldestIoMs           int32
-    WriteLatencyMs       int32
+    IoKind               int8   # of the unfinished I/O that is most overdue
+    UnfinishedMs         int32
+    WriteLatencyMs       int32  =-1  # -1 if there were too few writes
     WriteBytesPerSecond  int64
-  Links              []Link  # a link to a port for brokers or controllers is left out while it is good
+  Links              []Link  # a good link for brokers or controllers is left out, unless it leads to a new broker
     NodeId       int32
     Kind         int8
     Listener     string
     Address      string
     SilentMs     int32
     LatePercent  int8
-    IsRefused    bool
-    WasReached   bool
+    HasAnswered  bool  # since the peer's registration has changed last
+    WasReached   bool  # ever, at this address

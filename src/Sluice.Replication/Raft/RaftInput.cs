@@ -33,6 +33,9 @@ public readonly record struct RaftInput
     /// <summary>The node must step down, and never lead again.</summary>
     public static RaftInput Stop => new() { Kind = RaftInputKind.Stop };
 
+    /// <summary>If the node leads, it must step down. It stays a voter.</summary>
+    internal static RaftInput Resign => new() { Kind = RaftInputKind.Resign };
+
     /// <summary>The PersistQuorumState effect with this number has been carried out.</summary>
     public static RaftInput QuorumStateDurable(long number) => new() { Kind = RaftInputKind.QuorumStateDurable, Offset = number };
 

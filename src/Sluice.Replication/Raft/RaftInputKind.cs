@@ -41,4 +41,7 @@ public enum RaftInputKind
 
     /// <summary>The node must stop.</summary>
     Stop,
+
+    /// <summary>The leader must let another voter take over.</summary>
+    Resign,
 }

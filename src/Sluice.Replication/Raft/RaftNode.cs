@@ -137,6 +137,7 @@ public sealed class RaftNode
                 break;
             case RaftInputKind.RaiseKRaftVersion: (_role as LeaderRole)?.RaiseKRaftVersion((short)input.Number, step); break;
             case RaftInputKind.Stop: Stop(step); break;
+            case RaftInputKind.Resign: (_role as LeaderRole)?.Resign(step); break;
             default: break;
         }
 

@@ -4,13 +4,14 @@ using Sluice.Server.Admin.Security;
 using Sluice.Server.Admin.Topics;
 using Sluice.Server.Quorum;
 using Sluice.Server.Requests;
+using Sluice.Server.Vitals;
 
 namespace Sluice.Server.Admin;
 
 /// <summary>Lists the APIs for administrators, which brokers and controllers serve.</summary>
 internal static class AdminApis
 {
-    public static RequestHandler[] All(MetadataDriver metadata) =>
+    public static RequestHandler[] All(MetadataDriver metadata, VitalsMonitor vitals) =>
     [
         new SaslHandshakeHandler(),
         new SaslAuthenticateHandler(),
@@ -34,7 +35,7 @@ internal static class AdminApis
         new AddRaftVoterHandler(metadata),
         new RemoveRaftVoterHandler(metadata),
         new UpdateFeaturesHandler(metadata),
-        new DescribeClusterHandler(() => metadata.LeaderId),
+        new DescribeClusterHandler(() => metadata.LeaderId, vitals),
         new UnregisterBrokerHandler(metadata),
         new UnregisterControllerHandler(metadata),
     ];

@@ -26,6 +26,9 @@ internal sealed record CoordinatorServices
     /// <summary><c>offsets.commit.timeout.ms</c>: how long a response may wait for its records to be committed.</summary>
     public required int CommitTimeoutMs { get; init; }
 
+    /// <summary>Keeps a wall clock that is ahead of the majority from expiring offsets and transactions.</summary>
+    public NodeStanding Standing { get; init; } = new();
+
     public required MemoryShares Memory { get; init; }
 
     public required ILogger Log { get; init; }

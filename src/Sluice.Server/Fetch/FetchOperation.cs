@@ -1,4 +1,5 @@
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -160,15 +161,15 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
     {
         _isReported = true;
         var wake = new WakeList();
-        MetadataImage image = _view.Current.Image;
-        BrokerImage? broker = image.Cluster.Broker(Parameters.ReplicaId);
+        BrokerView view = _view.Current;
+        BrokerImage? broker = view.Image.Cluster.Broker(Parameters.ReplicaId);
         bool isActive = broker is { IsActive: true } && broker.Epoch == Parameters.ReplicaEpoch;
         bool isOfEarlierRun = Parameters.ReplicaEpoch != -1 && Parameters.ReplicaEpoch < broker?.Epoch;
         foreach (ref FetchPartition target in Targets)
         {
             if (target.Partition is not { } partition || target.Error != ErrorCode.None || target.Diverging.Epoch >= 0) continue;
-            bool standsBack = !partition.AreAllInSync
-                && image.Topics.Partition(partition.TopicId, target.Index)?.DirectoryOf(Parameters.ReplicaId) == ReplicaDirectories.Damaged;
+            bool standsBack = !partition.AreAllInSync && view.Image.Topics.Partition(partition.TopicId, target.Index) is { } state
+                && IsrBarriers.KeepOut(Parameters.ReplicaId, state, view.Demoted, partition.Rules.Log.MinInSyncReplicas);
             var fetch = new ReplicaFetch(
                 Parameters.ReplicaId, Parameters.ReplicaEpoch, target.FetchOffset, target.FollowerStart, isActive && !standsBack)
             {

@@ -6,19 +6,20 @@ using Sluice.Server.Network;
 using Sluice.Server.Network.Quotas;
 using Sluice.Server.Quorum;
 using Sluice.Server.Requests;
+using Sluice.Server.Vitals;
 
 namespace Sluice.Server.Hosting;
 
 /// <summary>Lists the APIs that the listeners for controllers serve.</summary>
 internal static class ControllerApis
 {
-    public static ApiTable Table(MetadataDriver metadata, QuotaMeters quotas)
+    public static ApiTable Table(MetadataDriver metadata, VitalsMonitor vitals, QuotaMeters quotas)
     {
         ApiTable? table = null;
         table = new ApiTable(ListenerKind.Controller, servesUnstable: false,
         [
             .. QuorumApis.All(metadata),
-            .. AdminApis.All(metadata),
+            .. AdminApis.All(metadata, vitals),
             new ApiVersionsHandler(() => table!, () => metadata.KRaftVersion),
             new DescribeConfigsHandler(pool: null),
             new DescribeAclsHandler(pool: null),

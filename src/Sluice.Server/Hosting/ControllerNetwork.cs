@@ -9,6 +9,7 @@ using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
+using Sluice.Server.Vitals;
 
 namespace Sluice.Server.Hosting;
 
@@ -25,9 +26,10 @@ internal sealed class ControllerNetwork
     private Lane? _acceptorLane;
 
     public ControllerNetwork(
-        BrokerSettings settings, NodeSeams seams, PublishedView view, MetadataDriver metadata, QuotaMeters quotas,
-        int descriptors, Action<Lane, Exception> fault)
+        NodeSeams seams, PublishedView view, MetadataDriver metadata, VitalsMonitor vitals, QuotaMeters quotas, int descriptors,
+        Action<Lane, Exception> fault)
     {
+        BrokerSettings settings = view.Current.Settings;
         _seams = seams;
         _fault = fault;
         view.Current.Authorizer?.Follow(metadata);
@@ -36,7 +38,7 @@ internal sealed class ControllerNetwork
         var connections = new ConnectionAdmission(descriptors);
         var log = new NetworkLog(seams.Loggers.Network, seams.Scheduler);
         var state = new LoopState(static _ => { }, maxPlainBytes: 0, waitingFetches: MemoryAccount.Fixed(0), seams.Scheduler.Time);
-        ApiTable table = ControllerApis.Table(metadata, quotas);
+        ApiTable table = ControllerApis.Table(metadata, vitals, quotas);
         var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), seams.MemoryWarnings, state);
         Loop = new ProcessorLoop("controller", limits, dispatcher, connections, memory, log) { ColdReader = new NoColdReads() };
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);

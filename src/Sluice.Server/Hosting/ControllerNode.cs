@@ -13,6 +13,7 @@ using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
+using Sluice.Server.Vitals;
 
 namespace Sluice.Server.Hosting;
 
@@ -28,6 +29,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     private readonly PublishedView _view;
     private readonly ControllerNetwork _network;
     private readonly NodeSecurity _security;
+    private readonly VitalsMonitor _vitals;
     private Action? _onRunning;
     private Action<Exception>? _onFailed;
     private int _hasFailed;
@@ -42,8 +44,9 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _view = new PublishedView(BrokerView.AtStart(settings, seams, directories.ClusterId, OnFault));
         Metadata = NodeMetadata.Open(settings, seams, directories, _security, clientResponses: null, OnFault);
         Metadata.AddPublisher(this);
+        _vitals = NodeMetadata.CreateVitals(seams, directories, _security, _view, Metadata, OnFault);
         _network = new ControllerNetwork(
-            settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time, seams.Memory.QuotaMeters),
+            seams, _view, Metadata, _vitals, new QuotaMeters(settings.Quotas, seams.Scheduler.Time, seams.Memory.QuotaMeters),
             seams.Descriptors.Connections, OnFault);
         _network.Listen(settings, _security);
         Telemetry = new NodeTelemetry(_view, Metadata, [_network.Loop], seams.Scheduler.Time, ReadState)
@@ -89,6 +92,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         Metadata.Start();
         Telemetry.Spaces[0].Start();
         _network.Start();
+        _vitals.Start(brokerLoops: []);
         ControllerLifecycle.Start(Metadata, _settings, RandomIds.Next(_seams.Random), Endpoints, _seams.Log);
     }
 
@@ -99,14 +103,14 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     public void Stop(Action onStopped)
     {
         _isStopping = true;
-        Metadata.Stop(() => _network.Stop(() =>
+        _vitals.Stop(() => Metadata.Stop(() => _network.Stop(() =>
         {
             _seams.Scheduler.Stop(Metadata.Lane);
             _security.Stop();
             _directories.Dispose();
             _seams.Log.NodeStopped(_settings.NodeId);
             onStopped();
-        }));
+        })));
     }
 
     /// <inheritdoc/>

@@ -13,7 +13,7 @@ internal static class NodeBackground
     /// <summary>Creates the part that runs the regular tasks.</summary>
     public static Housekeeping CreateHousekeeping(
         BrokerSettings settings, NodeSeams seams, LogDirectories directories, NodeEvents events, NodeParts parts) =>
-        new(seams.Scheduler, settings.Disk, directories.Data, () => parts.View.Current.Topics, parts.RequestFlush, seams.Loggers.Logs,
+        new(seams, settings.Disk, directories.Data, () => parts.View.Current.Topics, parts.RequestFlush, seams.Loggers.Logs,
             events.OnLaneFailed)
         {
             ShrinkCaches = seams.Memory.Ledger.ShrinkCaches,

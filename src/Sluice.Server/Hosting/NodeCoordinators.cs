@@ -34,6 +34,7 @@ internal static class NodeCoordinators
             RequestFlush = requestFlush,
             Clock = () => Clock.Now(seams.Scheduler.Time),
             CommitTimeoutMs = settings.Int("offsets.commit.timeout.ms"),
+            Standing = seams.Standing,
             Memory = seams.Memory,
             Log = seams.Loggers.Groups,
         };

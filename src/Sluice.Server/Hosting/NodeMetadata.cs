@@ -4,12 +4,14 @@ using Sluice.Base.Lanes;
 using Sluice.Replication.Raft;
 using Sluice.Server.Network.Authentication;
 using Sluice.Server.Quorum;
+using Sluice.Server.Replicas;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
+using Sluice.Server.Vitals;
 
 namespace Sluice.Server.Hosting;
 
-/// <summary>Opens the metadata log of a node.</summary>
+/// <summary>Opens the metadata log of a node, and creates what watches the nodes in it.</summary>
 internal static class NodeMetadata
 {
     public static MetadataDriver Open(
@@ -31,6 +33,7 @@ internal static class NodeMetadata
             MaxRecordBytes = seams.Memory.MetadataRecords,
             RequestMemory = seams.Memory.ControllerRequests,
             Random = seams.Random,
+            Standing = seams.Standing,
             ClientResponses = clientResponses,
             Log = seams.Loggers.Metadata,
             OnFailed = failure => fault(driver!.Lane, failure),
@@ -43,4 +46,22 @@ internal static class NodeMetadata
         security.Start(driver, fault);
         return driver;
     }
+
+    public static VitalsMonitor CreateVitals(
+        NodeSeams seams, LogDirectories directories, NodeSecurity security, PublishedView view, MetadataDriver metadata,
+        Action<Lane, Exception> fault) => new(
+        new VitalsServices
+        {
+            Settings = view.Current.Settings,
+            Scheduler = seams.Scheduler,
+            Transport = seams.Transport,
+            Security = security,
+            View = view,
+            Metadata = metadata,
+            MetadataPath = directories.Metadata.Path,
+            Io = seams.Io,
+            Standing = seams.Standing,
+            Log = seams.Log,
+        },
+        fault);
 }

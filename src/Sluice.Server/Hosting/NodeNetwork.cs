@@ -36,7 +36,7 @@ internal sealed class NodeNetwork
         var loops = new ProcessorLoop[CountLoops(settings, seams)];
         int maxPlainBytes = (int)Math.Min(accounts.PlainBatches / (workers + loops.Length), Array.MaxLength);
         Pool = new BlockingPool(seams.Scheduler, workers, maxPlainBytes, accounts.PoolRequests, fault);
-        ColdReads = new ColdReads(seams.Scheduler, directories, fault);
+        ColdReads = new ColdReads(seams.Scheduler, seams.Io, directories, fault);
         FetchSessions = new FetchSessionCache(settings.Fetch.SessionCacheSlots, seams.Random, accounts.FetchSessions);
         accounts.FetchSessions.Shrink = FetchSessions.Shrink;
         if (settings.HasClientTelemetry)

@@ -21,6 +21,7 @@ using Sluice.Server.Settings;
 using Sluice.Server.Shares;
 using Sluice.Server.Shares.States;
 using Sluice.Server.Transactions;
+using Sluice.Server.Vitals;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Hosting;
@@ -39,7 +40,7 @@ internal sealed class NodeParts
         View = CreateView(directories, events);
         foreach (LogDirectory directory in directories.Data)
         {
-            _flushers.Add(directory, new LogFlusher(seams.Scheduler, directory, RequestFlush, events.OnLaneFailed));
+            _flushers.Add(directory, new LogFlusher(seams.Scheduler, seams.Io, directory, RequestFlush, events.OnLaneFailed));
         }
         DirectoryLanes = new DirectoryLanes(
             seams.Scheduler, directories.Data, NodeNetwork.CountLoops(settings, seams), settings.Disk.AppendsByLane, events.OnLaneFailed);
@@ -55,6 +56,7 @@ internal sealed class NodeParts
         Repairs = NodeBackground.CreateRepairs(peers, seams, events, this);
         Replicas = NodeReplicas.Create(settings, seams, directories, events, this);
         Metadata = NodeMetadata.Open(settings, seams, directories, Security, Replicas.Lane, events.OnLaneFailed);
+        Vitals = NodeMetadata.CreateVitals(seams, directories, Security, View, Metadata, events.OnLaneFailed);
         Lifecycle = NodeReplicas.CreateLifecycle(settings, seams, directories, this);
         DirectoryReports = new DirectoryReports(Metadata, Lifecycle, settings.NodeId);
         IsrProposals = new IsrProposals(Metadata, Lifecycle, settings.NodeId, seams.Scheduler.Time);
@@ -68,7 +70,7 @@ internal sealed class NodeParts
         if (settings.IsController)
         {
             Controllers = new ControllerNetwork(
-                settings, seams, View, Metadata, Network.Quotas, seams.Descriptors.ForControllers, events.OnLaneFailed);
+                seams, View, Metadata, Vitals, Network.Quotas, seams.Descriptors.ForControllers, events.OnLaneFailed);
         }
 
         UseLoops();
@@ -114,6 +116,8 @@ internal sealed class NodeParts
     public Scrubber Scrubber { get; }
 
     public MetadataDriver Metadata { get; }
+
+    public VitalsMonitor Vitals { get; }
 
     public BrokerLifecycle Lifecycle { get; }
 

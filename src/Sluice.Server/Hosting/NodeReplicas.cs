@@ -31,6 +31,8 @@ internal static class NodeReplicas
                 parts.ShareStates.OnLeadershipChanged(partition);
             },
             RequestFlush = parts.RequestFlush,
+            Standing = seams.Standing,
+            Io = seams.Io,
             Stalls = new StalledReads(seams.Log),
             RemoteReads = parts.Tiering?.Reads,
             OnDamageFound = partition => parts.Repairs.Add(partition),

@@ -100,7 +100,9 @@ internal sealed class NodeStop(
     /// The controller lets the broker go only after the next heartbeat of each other one. Clients would wait that long for requests that
     /// this node no longer reads, so they are disconnected first.
     /// </summary>
-    private void Leave() => OnLoops(static loop => loop.CloseAll(CloseReason.Stopping), () => _handover!.Leave(CloseConnections));
+    private void Leave() => OnLoops(static loop => loop.CloseAll(CloseReason.Stopping), () => _handover!.Leave(StopVitals));
+
+    private void StopVitals() => parts.Vitals.Stop(CloseConnections);
 
     private void CloseConnections()
     {

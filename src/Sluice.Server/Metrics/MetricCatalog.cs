@@ -18,6 +18,7 @@ internal static class MetricCatalog
         .. DiskMetrics.All,
         .. CleanerMetrics.All,
         .. DamageMetrics.All,
+        .. HealthMetrics.All,
         .. ControllerMetrics.All,
         .. ControllerMetrics.OfBroker,
         .. QuorumMetrics.All,
@@ -32,5 +33,8 @@ internal static class MetricCatalog
 
     /// <summary>The metrics of a node that is only a controller.</summary>
     public static IReadOnlyList<MetricDefinition> OfController { get; } = DashboardNames.AddTo(
-        [.. RequestMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All, .. MachineMetrics.All, .. MemoryMetrics.All]);
+    [
+        .. RequestMetrics.All, .. HealthMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All, .. MachineMetrics.All,
+        .. MemoryMetrics.All,
+    ]);
 }

@@ -188,7 +188,8 @@ internal sealed class Acceptor : ILaneOwner
         ProcessorLoop least = _loops[0];
         foreach (ProcessorLoop loop in _loops)
         {
-            if (loop.ConnectionCount < least.ConnectionCount) least = loop;
+            bool isBetter = loop.IsStalled == least.IsStalled ? loop.ConnectionCount < least.ConnectionCount : least.IsStalled;
+            if (isBetter) least = loop;
         }
 
         return least;

@@ -52,6 +52,7 @@ internal sealed class ClientConnection
         Listener = listener;
         _login = login ?? (listener.Security is { } security ? new ClientLogin(this, security, socket) : null);
         _socket = _login?.Tls ?? socket;
+        TransportSocket = socket;
         Remote = socket.Remote;
         ClientAddress = (Remote as IPEndPoint)?.Address ?? IPAddress.None;
         Caller = new Caller(KafkaPrincipal.Anonymous, ClientAddress);
@@ -66,6 +67,7 @@ internal sealed class ClientConnection
     {
         _login?.OnMoved(this);
         AssignedLoop = moved.AssignedLoop;
+        TransportSocket = moved.TransportSocket;
         Caller = moved.Caller;
         (Software, UncountSoftware) = (moved.Software, moved.UncountSoftware);
         ClientIds = moved.ClientIds;
@@ -85,6 +87,9 @@ internal sealed class ClientConnection
     public ListenerBinding Listener { get; }
 
     public EndPoint Remote { get; }
+
+    /// <summary>The socket below TLS.</summary>
+    public IConnection TransportSocket { get; }
 
     /// <summary>The address of <see cref="Remote"/>, without the port.</summary>
     public IPAddress ClientAddress { get; }
@@ -347,6 +352,7 @@ internal sealed class ClientConnection
         Notes.Explain(reason);
         Loop.Lane.Disarm(_deadline);
         if (_throttle is not null) Loop.Lane.Disarm(_throttle);
+        Loop.Sockets.Remove(TransportSocket);
         _login?.Dispose();
         _socket.Dispose();
         _input.Clear();
@@ -374,7 +380,7 @@ internal sealed class ClientConnection
     private bool TryMoveTo(ProcessorLoop other)
     {
         bool isIdle = _inProgress.Count == 0 && !_input.HasBytes && _output.IsEmpty && MayStartRequests();
-        if (!isIdle || IsLoggingIn || Loop.IsStopping || !_socket.TryUnregister()) return false;
+        if (!isIdle || IsLoggingIn || Loop.IsStopping || other.IsStalled || !_socket.TryUnregister()) return false;
         _closed = true;
         Loop.Lane.Disarm(_deadline);
         _input.Clear();

@@ -80,6 +80,9 @@ internal enum CloseReason
     /// <summary>A request came after the end of the SASL session.</summary>
     SessionExpired,
 
+    /// <summary>Other brokers may lead in place of this one, so the client must go to them.</summary>
+    Replaced,
+
     /// <summary>The node stops, or the listener was removed.</summary>
     Stopping,
 }

@@ -16,7 +16,8 @@ namespace Sluice.Server.Network;
 /// <item>It does the same for connections that reached a limit in the step before. So a connection that sends without pause has one turn
 /// per step, and the others don't wait for it.</item>
 /// </list>
-/// Only the acceptor's lane may also use <see cref="ConnectionCount"/> and <see cref="Assign"/>.
+/// Only the acceptor's lane may also use <see cref="ConnectionCount"/> and <see cref="Assign"/>. The vitals lane uses
+/// <see cref="IsStalled"/> and <see cref="Sockets"/>.
 /// </summary>
 internal sealed class ProcessorLoop : ILaneOwner
 {
@@ -43,6 +44,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     private Instant _noMemorySince = Instant.Never;
     private long _largeReturnsSeen;
     private Instant _clock;
+    private volatile bool _isStalled;
 
     public ProcessorLoop(
         string name, NetworkLimits limits, IRequestDispatcher dispatcher, ConnectionAdmission counter, MemoryBudget memory, INetworkLog log)
@@ -69,6 +71,16 @@ internal sealed class ProcessorLoop : ILaneOwner
 
     /// <summary>The number of connections assigned to the loop. The acceptor reads it.</summary>
     public int ConnectionCount => Volatile.Read(ref _connectionCount);
+
+    /// <summary>True while the loop doesn't respond, so that new connections should go to other loops.</summary>
+    public bool IsStalled
+    {
+        get => _isStalled;
+        set => _isStalled = value;
+    }
+
+    /// <inheritdoc cref="LoopSockets"/>
+    public LoopSockets Sockets { get; } = new();
 
     /// <summary>Reads from disks in place of the loop, which must not wait for them.</summary>
     public required IColdReader ColdReader { get; init; }
@@ -128,6 +140,14 @@ internal sealed class ProcessorLoop : ILaneOwner
         Buffers.Trim(0);
     }
 
+    /// <summary>Closes the connections that wait for a response. On the lane.</summary>
+    public void CloseWaiting(CloseReason reason)
+    {
+        CommitAndSend();
+        foreach (ClientConnection connection in _connections.Where(static connection => !connection.IsQuiet).ToArray())
+            connection.Close(reason);
+    }
+
     /// <summary>Closes the connections of a listener that was removed. On the lane.</summary>
     public void CloseAllOf(ListenerBinding listener)
     {
@@ -175,6 +195,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     internal void Assign(IConnection socket, ListenerBinding listener)
     {
         Interlocked.Increment(ref _connectionCount);
+        Sockets.Add(socket);
         Lane.Post(new NewConnection(this, socket, listener));
     }
 
@@ -255,6 +276,8 @@ internal sealed class ProcessorLoop : ILaneOwner
     internal void Move(ClientConnection connection, ProcessorLoop other)
     {
         _connections.Remove(connection);
+        Sockets.Remove(connection.TransportSocket);
+        other.Sockets.Add(connection.TransportSocket);
         Counters.OnMoved(connection.Listener.Name, arrives: false);
         other.Lane.Post(_ =>
         {

@@ -206,7 +206,9 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
 
     private void WaitIfNeeded(int slotIndex, Partition partition, long endOffset, in AppendOutcome outcome)
     {
-        bool needsCommit = Acks == -1 && outcome.HighWatermark < endOffset;
+        // Without its lease, a leader treats acks=1 like acks=all. With too few in-sync replicas, that wait would never end.
+        bool needsFollowers = Acks == -1 || (Acks == 1 && !outcome.HasLease && outcome.HasEnoughInSync);
+        bool needsCommit = needsFollowers && outcome.HighWatermark < endOffset;
         bool needsFlush = Acks != 0 && outcome.FlushIsDue && outcome.FlushedEnd < endOffset;
         if (outcome.FlushIsDue || outcome.HasRolled) pool.RequestFlush(partition);
         if (!needsCommit && !needsFlush)

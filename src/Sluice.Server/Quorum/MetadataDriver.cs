@@ -2,6 +2,7 @@ using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Metadata.Controller;
+using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
@@ -83,6 +84,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
 
     /// <summary>The current <c>kraft.version</c>. Can be read from any lane.</summary>
     public short KRaftVersion => Node.Membership.KRaftVersion;
+
+    /// <summary>The voters in force. Can be read from any lane.</summary>
+    public VoterSet Voters => Node.Membership.Voters;
 
     /// <summary>The node that leads the quorum, or −1 while this node knows none. Can be read from any lane.</summary>
     public int LeaderId => Node.LeaderId;
@@ -166,6 +170,15 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         work.OnFinished!();
         return false;
     }
+
+    /// <summary>Lets the controller act on this node's verdict, if it is the active one. Can be called from any lane.</summary>
+    public void OnHealthVerdict(HealthVerdict verdict)
+    {
+        if (LeaderId == _services.Settings.NodeId) _tasks.Demotions.Submit(verdict);
+    }
+
+    /// <summary>Lets another voter lead the quorum. Only for the metadata lane.</summary>
+    internal void Resign() => TellRaft(RaftInput.Resign);
 
     /// <summary>Passes a message of another member of the quorum to the raft node, from any lane. Returns false if too many wait.</summary>
     public bool TryReceive(RaftMessage message, int from, RaftCaller caller) =>

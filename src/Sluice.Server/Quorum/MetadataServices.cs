@@ -5,6 +5,7 @@ using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Metadata.Images;
 using Sluice.Server.Network.Authentication;
+using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
 
@@ -45,6 +46,9 @@ internal sealed record MetadataServices
     public MemoryAccount RequestMemory { get; init; } = MemoryAccount.Fixed();
 
     public required IRandomSource Random { get; init; }
+
+    /// <summary>Keeps a wall clock that is ahead of the majority from expiring delegation tokens.</summary>
+    public NodeStanding Standing { get; init; } = new();
 
     /// <summary>
     /// The lane that sends the responses of the controller to clients. It applies new images first, so that a client's next request sees

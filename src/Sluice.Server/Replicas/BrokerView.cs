@@ -52,6 +52,12 @@ internal sealed record BrokerView
     /// <summary>The cluster's metadata.</summary>
     public required MetadataImage Image { get; init; }
 
+    /// <summary>The brokers that the metadata names as sick or drained.</summary>
+    public DemotedBrokers Demoted { get; init; } = DemotedBrokers.None;
+
+    /// <summary>What the node may trust about itself. It can change at any time.</summary>
+    public NodeStanding Standing { get; init; } = new();
+
     /// <summary>The quotas of the metadata.</summary>
     public QuotaRules Quotas { get; init; } = QuotaRules.None;
 
@@ -89,6 +95,7 @@ internal sealed record BrokerView
             Settings = settings,
             ClusterId = clusterId,
             Loggers = seams.Loggers,
+            Standing = seams.Standing,
             Lookups = lookups,
             LimitedHosts = new LimitedHosts(lookups, layers, seams.Loggers.Network),
             Authorizer = settings.Authorization is { } checks ? new NodeAuthorizer(checks, seams.Loggers.Authorizer) : null,

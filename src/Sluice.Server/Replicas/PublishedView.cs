@@ -21,6 +21,7 @@ internal sealed class PublishedView(BrokerView initial)
         _current = before with
         {
             Image = image,
+            Demoted = ReferenceEquals(image.Configs, before.Image.Configs) ? before.Demoted : DemotedBrokers.Of(image.Configs),
             TopicSettings = topicSettings,
             Topics = topics,
             Quotas = before.Quotas.With(image, delta?.ChangedQuotas ?? []),

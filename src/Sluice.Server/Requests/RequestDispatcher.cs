@@ -48,6 +48,11 @@ internal sealed class RequestDispatcher(
             }
             if (entry.Serves(version) && context.HeaderVersionsFor(version).Request >= 2) reader.SkipTags();
             BrokerView current = view.Current;
+            if (current.Standing.IsRefusingClients && !IsServedWhenReplaced(context))
+            {
+                context.Close(CloseReason.Replaced);
+                return;
+            }
             if (current.Quotas.LimitsClients && HasQuotas(context, entry) && !context.Connection.IsLoggingIn)
                 HandleWithQuota(context, current, entry, ref reader);
             else entry.Handler.Handle(context, current, Loop, ref reader);
@@ -73,6 +78,11 @@ internal sealed class RequestDispatcher(
         if (entry is null) context.Close(CloseReason.UnservedApi);
         else context.Close(CloseReason.UnservedVersion, $"The client must use one from {entry.Lowest} to {entry.Highest}.");
     }
+
+    /// <summary>A broker that may have been replaced still tells tools and peers about itself. Metadata has a rule of its own.</summary>
+    private static bool IsServedWhenReplaced(RequestContext context) => context.Listener.Kind == ListenerKind.Controller
+        || context.ApiKey is ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate or ApiKey.Metadata
+            or ApiKey.DescribeCluster or ApiKey.DescribeLogDirs or ApiKey.DescribeConfigs;
 
     /// <summary>Controllers never throttle what keeps the cluster together, only the requests that count as mutations.</summary>
     private static bool HasQuotas(RequestContext context, ApiEntry entry) =>

@@ -40,7 +40,7 @@ internal abstract class RequestHandler<TRequest> : RequestHandler
     {
         var request = new TRequest();
         request.Read(ref body, context.ApiVersion);
-        ErrorCode error = IsEnabled(view) ? view.AccessOf(context).Admit(GroupOf(request)) : ErrorCode.UnsupportedVersion;
+        ErrorCode error = IsEnabled(view) ? Admit(context, view, request) : ErrorCode.UnsupportedVersion;
         if (error == ErrorCode.None) Handle(context, view, request);
         else if (Refuse(request, error, context.ApiVersion) is { } refusal) context.Respond(refusal);
         else context.Close(CloseReason.RefusedRequest, $"The error is {error.KafkaName()}.");
@@ -48,6 +48,10 @@ internal abstract class RequestHandler<TRequest> : RequestHandler
 
     /// <summary>Serves the request.</summary>
     protected abstract void Handle(RequestContext context, BrokerView view, TRequest request);
+
+    /// <summary>Returns why the sender may not make the request, or no error.</summary>
+    protected virtual ErrorCode Admit(RequestContext context, BrokerView view, TRequest request) =>
+        view.AccessOf(context).Admit(GroupOf(request));
 
     /// <summary>Returns false if the cluster lacks a feature that the API needs.</summary>
     protected virtual bool IsEnabled(BrokerView view) => true;

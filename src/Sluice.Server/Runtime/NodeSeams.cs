@@ -50,6 +50,12 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     /// <summary>Warns of what <see cref="Memory"/> has refused.</summary>
     internal MemoryWarnings MemoryWarnings { get; private init; } = null!;
 
+    /// <summary>What one node may trust about itself. Seams from <see cref="WithOwnMemory"/> don't share it.</summary>
+    internal NodeStanding Standing { get; private init; } = new();
+
+    /// <summary>Shows which I/O of one node is unfinished. Seams from <see cref="WithOwnMemory"/> don't share it.</summary>
+    internal IoWatch Io { get; private init; } = new();
+
     /// <summary>The most processor loops that the node creates. By default that is the number of cores.</summary>
     public int LoopLimit { get; init; } = Environment.ProcessorCount;
 
@@ -57,6 +63,6 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     internal NodeSeams WithOwnMemory()
     {
         var memory = new MemoryShares(MemoryBytes);
-        return this with { Memory = memory, MemoryWarnings = new MemoryWarnings(memory.Ledger, Log) };
+        return this with { Memory = memory, MemoryWarnings = new MemoryWarnings(memory.Ledger, Log), Standing = new(), Io = new() };
     }
 }

@@ -5,21 +5,33 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
+using Sluice.Server.Vitals;
 
 namespace Sluice.Server.Admin.Cluster;
 
 /// <summary>
-/// 60 DescribeCluster (KIP-700, KIP-919, KIP-1073): lists the brokers. On a listener for controllers it lists the controllers.
+/// 60 DescribeCluster (KIP-700, KIP-919, KIP-1073): lists the brokers. On a listener for controllers it lists the controllers. In tagged
+/// fields, it also answers the probes of other nodes, and tells which nodes are sick.
 /// </summary>
-internal sealed class DescribeClusterHandler(Func<int> leaderId) : RequestHandler<DescribeClusterRequest>
+internal sealed class DescribeClusterHandler(Func<int> leaderId, VitalsMonitor vitals) : RequestHandler<DescribeClusterRequest>
 {
     private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
 
     public override ApiKey Key => ApiKey.DescribeCluster;
 
+    /// <summary>Vitals can get a broker demoted, so a probe needs the permission of a heartbeat.</summary>
+    protected override ErrorCode Admit(RequestContext context, BrokerView view, DescribeClusterRequest request) => request.Vitals is null
+        ? base.Admit(context, view, request)
+        : view.AccessOf(context, context.Connection.Caller, ApiKey.BrokerHeartbeat).Quietly.Admit(group: null);
+
     protected override void Handle(RequestContext context, BrokerView view, DescribeClusterRequest request)
     {
+        if (request.Vitals is { } probe)
+        {
+            context.Respond(AnswerProbe(context, view, probe));
+            return;
+        }
         sbyte served = context.Listener.Kind == ListenerKind.Controller ? Controllers : Brokers;
         if (request.EndpointType != served)
         {
@@ -34,11 +46,40 @@ internal sealed class DescribeClusterHandler(Func<int> leaderId) : RequestHandle
             response.ClusterAuthorizedOperations = view.AccessOf(context).OperationsOnCluster();
         if (served == Brokers) AddBrokers(response, view.Image, context.Listener.Name, request.IncludeFencedBrokers);
         else AddControllers(response, view.Image, context.Listener.Name);
+        if (request.IncludeFindings) response.Findings = ListFindings(context, view);
         context.Respond(response);
     }
 
     protected override DescribeClusterResponse Refuse(DescribeClusterRequest request, ErrorCode error) =>
         new() { ErrorCode = (short)error, ErrorMessage = error.Message() };
+
+    private DescribeClusterResponse AnswerProbe(RequestContext context, BrokerView view, byte[] probe)
+    {
+        bool isOfNodes =
+            context.Listener.Kind == ListenerKind.Controller || context.Listener.Name == view.Settings.Listeners.InterBrokerName;
+        if (!isOfNodes || vitals.Answer(probe) is not { } answer) return new() { ErrorCode = (short)ErrorCode.InvalidRequest };
+        context.Quota = null; // A throttled probe would look like a bad link.
+        return new DescribeClusterResponse { Probe = answer };
+    }
+
+    /// <summary>Findings name paths and addresses, so they need the permission that DescribeLogDirs needs.</summary>
+    private static List<DescribeClusterResponseFinding>? ListFindings(RequestContext context, BrokerView view)
+    {
+        ErrorCode refusal = view.AccessOf(context, context.Connection.Caller, ApiKey.DescribeLogDirs).Quietly.Admit(group: null);
+        if (refusal != ErrorCode.None) return null;
+        return
+        [
+            .. view.Standing.Findings.Select(static finding => new DescribeClusterResponseFinding
+            {
+                Kind = finding.Kind,
+                NodeId = finding.NodeId,
+                IsProblem = finding.IsProblem,
+                Cause = finding.Cause,
+                Effect = finding.Effect,
+                Remedy = finding.Remedy,
+            }),
+        ];
+    }
 
     private static DescribeClusterResponse RefuseType(sbyte served, sbyte asked, short version)
     {

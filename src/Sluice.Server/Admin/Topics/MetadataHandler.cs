@@ -26,6 +26,13 @@ internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandl
 
     protected override void Handle(RequestContext context, BrokerView view, MetadataRequest request)
     {
+        // The leaders that this broker knows may be stale. A client would come back after an error, but goes elsewhere after a close.
+        bool asksOnlyForBrokers = context.ApiVersion > 0 && request.Topics is [];
+        if (view.Standing.IsRefusingClients && !asksOnlyForBrokers)
+        {
+            context.Close(CloseReason.Replaced);
+            return;
+        }
         if (IsMalformed(request, context.ApiVersion))
         {
             context.Respond(Refuse(request));

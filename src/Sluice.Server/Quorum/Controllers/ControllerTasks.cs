@@ -9,8 +9,8 @@ using Sluice.Server.Settings;
 namespace Sluice.Server.Quorum.Controllers;
 
 /// <summary>
-/// What the active controller does without a request: it fences brokers that have ended or send no heartbeats, elects leaders,
-/// moves replicas, and removes expired delegation tokens.
+/// What the active controller does without a request: it fences brokers that have ended or send no heartbeats, demotes sick ones,
+/// elects leaders, moves replicas, and removes expired delegation tokens.
 /// </summary>
 internal sealed class ControllerTasks
 {
@@ -22,6 +22,7 @@ internal sealed class ControllerTasks
     private readonly ILogger _log;
     private readonly LeaderWaitLog _waits;
     private readonly ActionTimer[] _timers;
+    private readonly NodeStanding _standing;
     private readonly long _idleMs;
     private Instant _lastTurn;
 
@@ -30,6 +31,8 @@ internal sealed class ControllerTasks
         BrokerSettings settings = services.Settings;
         _driver = driver;
         _log = services.Log;
+        _standing = services.Standing;
+        Demotions = new DemotionTask(driver, services.Log);
         _waits = new LeaderWaitLog(services.Log);
         _probes = new BrokerProbes(services, driver.Lane, FenceEnded);
         _idleMs = settings.Quorum.MaxIdleIntervalMs;
@@ -49,6 +52,8 @@ internal sealed class ControllerTasks
             new ActionTimer(RemoveExpiredTokens, settings.TokenKey is null ? 0 : tokenCheckMs),
         ];
     }
+
+    public DemotionTask Demotions { get; }
 
     public void Begin(Lane lane)
     {
@@ -109,7 +114,8 @@ internal sealed class ControllerTasks
 
     private void RemoveExpiredTokens(Lane lane)
     {
-        if (_driver.Active is { } active) _driver.TryAppend(active.Controller.Tokens.RemoveExpired(lane.NowMs));
+        long nowMs = _standing.ExpiryTimeMs(lane.Now, lane.NowMs);
+        if (_driver.Active is { } active) _driver.TryAppend(active.Controller.Tokens.RemoveExpired(nowMs));
     }
 
     private void ElectPreferredLeaders(Lane lane)

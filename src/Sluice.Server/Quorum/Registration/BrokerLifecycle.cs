@@ -324,6 +324,7 @@ internal sealed class BrokerLifecycle
             BrokerEpoch = owner.BrokerEpoch,
             CurrentMetadataOffset = owner._metadata.Image.Provenance.Offset,
             WantFence = wantsFence,
+            HasVitals = true,
             WantShutDown = _hasAskedToStop = owner._wantsShutdown,
             LogEnds = wantsFence ? [] : owner.LogEnds.Report(),
             OfflineLogDirs = [.. owner._directories.Where(static directory => directory.IsOffline).Select(static one => one.Id)],

@@ -1,4 +1,5 @@
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Health;
 using Sluice.Server.Network;
 using Sluice.Server.Runtime;
 using Sluice.Storage.Logs;
@@ -17,9 +18,9 @@ internal sealed class ColdReads : IColdReader
     private readonly Dictionary<LogDirectory, Readers> _readers = [];
     private readonly Readers _first;
 
-    public ColdReads(IScheduler scheduler, IReadOnlyList<LogDirectory> directories, Action<Lane, Exception> fault)
+    public ColdReads(IScheduler scheduler, IoWatch io, IReadOnlyList<LogDirectory> directories, Action<Lane, Exception> fault)
     {
-        foreach (LogDirectory directory in directories) _readers.Add(directory, new Readers(scheduler, directory, fault));
+        foreach (LogDirectory directory in directories) _readers.Add(directory, new Readers(scheduler, io, directory, fault));
         _first = _readers[directories[0]];
     }
 
@@ -44,12 +45,12 @@ internal sealed class ColdReads : IColdReader
         private readonly Reader[] _lanes = new Reader[LanesPerDirectory];
         private bool _stopped;
 
-        public Readers(IScheduler scheduler, LogDirectory directory, Action<Lane, Exception> fault)
+        public Readers(IScheduler scheduler, IoWatch io, LogDirectory directory, Action<Lane, Exception> fault)
         {
             for (int i = 0; i < _lanes.Length; i++)
             {
                 var settings = new LaneSettings($"cold-{directory.Path}-{i}");
-                _lanes[i] = new Reader(this, scheduler.Create(settings, PassiveLaneOwner.Instance, transport: null, fault));
+                _lanes[i] = new Reader(this, io, directory, scheduler.Create(settings, PassiveLaneOwner.Instance, transport: null, fault));
             }
         }
 
@@ -96,7 +97,7 @@ internal sealed class ColdReads : IColdReader
     }
 
     /// <summary>A lane that takes reads from the queue until it is empty.</summary>
-    private sealed class Reader(Readers readers, Lane lane) : ILaneWork
+    private sealed class Reader(Readers readers, IoWatch io, LogDirectory directory, Lane lane) : ILaneWork
     {
         private byte[]? _scratch;
 
@@ -107,7 +108,13 @@ internal sealed class ColdReads : IColdReader
 
         public void Run(Lane current)
         {
-            while (readers.Next(this) is { } read) read.Run(_scratch ??= new byte[ScratchBytes]);
+            IoSlot slot = io.SlotOf(current);
+            while (readers.Next(this) is { } read)
+            {
+                slot.Begin(directory, IoKind.Read);
+                read.Run(_scratch ??= new byte[ScratchBytes]);
+                slot.End();
+            }
         }
     }
 }

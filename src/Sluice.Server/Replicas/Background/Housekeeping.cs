@@ -48,7 +48,7 @@ internal sealed class Housekeeping
     private bool _hasStopped;
 
     public Housekeeping(
-        IScheduler scheduler, DiskSettings settings, IReadOnlyList<LogDirectory> directories, Func<HostedTopics> topics,
+        NodeSeams seams, DiskSettings settings, IReadOnlyList<LogDirectory> directories, Func<HostedTopics> topics,
         Action<Partition> requestFlush, ILogger log, Action<Lane, Exception> fault)
     {
         _settings = settings;
@@ -58,11 +58,11 @@ internal sealed class Housekeeping
         _deletions = new DelayedDeletions(directories, log);
         _deletionTimer = new ActionTimer(DeleteNext);
         _forgetTimer = new ActionTimer(_ => WriteCheckpoints());
-        _retention = new RetentionTask(ExpiryClock, Delete, OnSegmentsDeleted, log);
+        _retention = new RetentionTask(ExpiryClock, seams.Standing, Delete, OnSegmentsDeleted, log);
         _producers = directories[0].ProducerMemory; // the same in all directories
         _requestFlush = requestFlush;
         var lane = new LaneSettings("housekeeping", MailboxCapacity: 65_536);
-        Lane = scheduler.Create(lane, PassiveLaneOwner.Instance, transport: null, fault);
+        Lane = seams.Scheduler.Create(lane, PassiveLaneOwner.Instance, transport: null, fault);
         Spaces = directories.ToDictionary(static one => one, one => new SpaceGauge(one, Lane, log) { OnRoom = () => OnRoom?.Invoke() });
         Lane.Post(DeleteNext);
     }

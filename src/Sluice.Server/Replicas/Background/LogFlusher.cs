@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Health;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
 using Sluice.Storage.Logs;
@@ -18,16 +19,17 @@ internal sealed class LogFlusher
     private readonly FlushLane[] _lanes = new FlushLane[LaneCount];
 
     /// <param name="scheduler">Creates the lanes.</param>
+    /// <param name="io">Shows a flush that hangs.</param>
     /// <param name="directory">The log directory.</param>
     /// <param name="onMoved">Requests the flush of a partition that was moved to another directory after it was requested here.</param>
     /// <param name="fault">Called if a lane fails.</param>
-    public LogFlusher(IScheduler scheduler, LogDirectory directory, Action<Partition> onMoved, Action<Lane, Exception> fault)
+    public LogFlusher(IScheduler scheduler, IoWatch io, LogDirectory directory, Action<Partition> onMoved, Action<Lane, Exception> fault)
     {
         for (int i = 0; i < LaneCount; i++)
         {
             var settings = new LaneSettings($"flusher-{directory.Path}-{i}", MailboxCapacity: 65_536);
             Lane lane = scheduler.Create(settings, PassiveLaneOwner.Instance, transport: null, fault);
-            _lanes[i] = new FlushLane(lane, scheduler.Time, directory, onMoved);
+            _lanes[i] = new FlushLane(lane, scheduler.Time, io, directory, onMoved);
         }
     }
 
@@ -54,7 +56,7 @@ internal sealed class LogFlusher
 
     private FlushLane LaneOf(Partition partition) => _lanes[(partition.TopicId.Low + (uint)partition.Name.Partition) % LaneCount];
 
-    private sealed class FlushLane(Lane lane, TimeProvider time, LogDirectory directory, Action<Partition> onMoved)
+    private sealed class FlushLane(Lane lane, TimeProvider time, IoWatch io, LogDirectory directory, Action<Partition> onMoved)
     {
         private readonly WakeList _wake = new();
 
@@ -71,9 +73,14 @@ internal sealed class LogFlusher
                 if (partition.Directory != directory) onMoved(partition);
                 return;
             }
+            IoSlot slot = io.SlotOf(lane);
+            slot.Begin(directory, partition.FlushBeforeAck ? IoKind.FlushBeforeAck : IoKind.Background);
             Instant began = Clock.Now(time);
             work.Run();
-            Times.AddNs(Clock.Now(time).Nanoseconds - began.Nanoseconds);
+            long elapsedNs = Clock.Now(time).Nanoseconds - began.Nanoseconds;
+            if (partition.FlushBeforeAck) slot.OnWritten(elapsedNs, bytes: 0);
+            slot.End();
+            Times.AddNs(elapsedNs);
             bool mustList = partition.CompleteFlush(work, lane.Now, _wake);
             _wake.PostAll();
             if (mustList) partition.Submit(new LogTask((_, _) => partition.Log?.ListSegments()), lane);

@@ -13,7 +13,8 @@ namespace Sluice.Server.Replicas.Background;
 /// Removes from all logs what is too old: segments (<c>retention.ms</c>, <c>retention.bytes</c>) and the state of idle producers. Owned by
 /// the housekeeping lane.
 /// </summary>
-internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> delete, Action onDeleted, ILogger logger)
+internal sealed class RetentionTask(
+    ExpiryClock clock, NodeStanding standing, Action<PendingDeletion> delete, Action onDeleted, ILogger logger)
 {
     private const long MaxIdleMs = 24 * 3600 * 1000;
     private const long ShortestIdleMs = 15 * 60 * 1000; // by default, Java repeats a batch for two minutes, and librdkafka for five
@@ -33,7 +34,7 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     {
         // The previous round ends only now, so that the cleaner does not accept a new time before retention does.
         if (_lastRound is { } last) clock.EndRound(last.Now, last.NowMs);
-        _lastRound = (lane.Now, lane.NowMs);
+        _lastRound = (lane.Now, standing.ExpiryTimeMs(lane.Now, lane.NowMs));
         long nowMs = clock.TimeMs(lane.Now, lane.NowMs);
         bool agesChecks = lane.Now >= _checksAgeAt;
         if (agesChecks) _checksAgeAt = lane.Now.PlusMs(ShortestTrustMs);
@@ -72,7 +73,8 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
         VisitLogs(partitions, lane, (partition, log, current) =>
         {
             int forgotten;
-            using (log.Lock.EnterScope()) forgotten = log.ExpireProducers(current.NowMs, maxIdleMs);
+            long nowMs = standing.ExpiryTimeMs(current.Now, current.NowMs);
+            using (log.Lock.EnterScope()) forgotten = log.ExpireProducers(nowMs, maxIdleMs);
             if (forgotten > 0 && _warnings.TryTake(current.Now, out _)) logger.ProducersForgotten(partition.Name, forgotten);
         });
 

@@ -16,6 +16,9 @@ internal readonly record struct AppendOutcome(
     PartitionLeader? Leader, long LogStartOffset, long HighWatermark, long FlushedEnd, bool FlushIsDue, bool HasRolled,
     bool HasEnoughInSync)
 {
+    /// <summary>False if another broker may have become the leader, so that only the followers can show that the records stay.</summary>
+    public bool HasLease { get; init; }
+
     /// <summary>The outcome of an append that was refused.</summary>
     public static AppendOutcome Refused => new(null, -1, -1, -1, FlushIsDue: false, HasRolled: false, HasEnoughInSync: true);
 }

@@ -135,7 +135,7 @@ internal sealed partial class Partition
         while (done < batches.Length && (done == 0 || batches[done - 1].Error == ErrorCode.None))
         {
             int count = CountForOneAppend(batches[done..]);
-            Write(batches.Slice(done, count), leaderEpoch, AppendOrigin.Replica, lane.NowMs);
+            Write(batches.Slice(done, count), leaderEpoch, AppendOrigin.Replica, lane.NowMs, lane);
             done += count;
         }
         hasRolled = log.SegmentCount != segments;

@@ -49,7 +49,7 @@ internal sealed partial class Partition
         IsInternal = TopicNames.IsInternal(name.Topic);
         _log = log;
         _lock = log?.Lock ?? new LeafLock();
-        _writer = log is null ? null : new WriterToken(log, services.DirectoryLanes, topicId.Low + (uint)name.Partition);
+        _writer = log is null ? null : new WriterToken(log, services, topicId.Low + (uint)name.Partition);
         _rules = log is null ? TopicRules.Default : new TopicRules(log.Settings);
         _seenHighWatermark = log?.HighWatermark ?? 0;
         log?.Observe(_waiters);
@@ -230,7 +230,7 @@ internal sealed partial class Partition
         if (CheckLeader() is var error && error != ErrorCode.None) return Refuse(batches, error);
         if (expected is not null && !ReferenceEquals(leader, expected)) return Refuse(batches, ErrorCode.NotLeaderOrFollower);
         int segments = log.SegmentCount;
-        Write(batches, leader!.LeaderEpoch, origin, lane.NowMs + now.MsSince(lane.Now));
+        Instant writtenAt = Write(batches, leader!.LeaderEpoch, origin, lane.NowMs + now.MsSince(lane.Now), lane);
         using var held = _lock.EnterScope();
 
         // If the leadership ended during the write, the next leader decides whether the records stay.
@@ -239,7 +239,10 @@ internal sealed partial class Partition
         OnLogChanged(log, leader, now, wake);
         bool flushIsDue = FlushBeforeAck || log.LogEndOffset - log.RecoveryPoint >= log.Settings.FlushMessages;
         return new AppendOutcome(leader, log.LogStartOffset, log.HighWatermark, log.RecoveryPoint, flushIsDue,
-            HasRolled: log.SegmentCount != segments, leader.HasEnoughInSync);
+            HasRolled: log.SegmentCount != segments, leader.HasEnoughInSync)
+        {
+            HasLease = Services.Standing.HasLease(writtenAt),
+        };
     }
 
     /// <summary>
@@ -337,14 +340,18 @@ internal sealed partial class Partition
         return CompareEpochs(currentLeaderEpoch, leaderEpoch);
     }
 
-    /// <summary>Appends to the log, and tells its directory how long that took.</summary>
-    private void Write(Span<BatchAppend> batches, int leaderEpoch, AppendOrigin origin, long nowMs)
+    /// <summary>Appends to the log, and tells its directory how long that took. Returns the time at its end.</summary>
+    private Instant Write(Span<BatchAppend> batches, int leaderEpoch, AppendOrigin origin, long nowMs, Lane lane)
     {
         StallWatch watch = _log!.Directory.Writes;
         Instant began = Clock.Now(Services.Time);
+        long bytesBefore = _log.AppendedBytes;
         watch.OnBegun(began);
         _log.Append(batches, leaderEpoch, origin, nowMs);
-        watch.OnEnded(began, Clock.Now(Services.Time));
+        Instant ended = Clock.Now(Services.Time);
+        watch.OnEnded(began, ended);
+        Services.Io.SlotOf(lane).OnWritten(ended.Nanoseconds - began.Nanoseconds, _log.AppendedBytes - bytesBefore);
+        return ended;
     }
 
     private static ErrorCode CompareEpochs(int requested, int current) => requested < 0 || requested == current ? ErrorCode.None

@@ -3,6 +3,7 @@ using Sluice.Replication.Isr;
 using Sluice.Server.Network.Quotas;
 using Sluice.Server.Replicas.Background;
 using Sluice.Server.Replicas.Tiering;
+using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Replicas.Partitions;
 
@@ -23,6 +24,12 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
 
     /// <summary>Asks for a flush of the whole log of a partition. Called on any lane and without a lock.</summary>
     public Action<Partition>? RequestFlush { get; init; }
+
+    /// <summary>Has the lease within which a leader acknowledges records that no follower has.</summary>
+    public NodeStanding Standing { get; init; } = new();
+
+    /// <summary>Shows writes that hang or are slow.</summary>
+    public IoWatch Io { get; init; } = new();
 
     /// <summary>Learns of the reads that did not get their records.</summary>
     public StalledReads Stalls { get; init; } = new(NullLogger.Instance);

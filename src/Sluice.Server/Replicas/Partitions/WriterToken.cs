@@ -1,4 +1,6 @@
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Health;
+using Sluice.Server.Runtime;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas.Partitions;
@@ -9,7 +11,7 @@ namespace Sluice.Server.Replicas.Partitions;
 /// token, so that processor loops are not delayed.
 /// <para>The queue needs no limit of its own, because a connection can have at most 64 produce requests and 16 MiB in progress.</para>
 /// </summary>
-internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong laneKey) : ILaneWork
+internal sealed class WriterToken(PartitionLog log, PartitionServices services, ulong laneKey) : ILaneWork
 {
     /// <summary>
     /// How much queued work a processor loop does before it passes the rest to the lane of the directory. Its own connections wait
@@ -37,7 +39,7 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
         }
         if (needsDirectoryLane)
         {
-            lanes.Post(log.Directory, laneKey, this);
+            Lanes.Post(log.Directory, laneKey, this);
             return SubmitResult.Queued;
         }
         RunQueued(lane, MaxWorkOnLoop, submitted: work);
@@ -48,9 +50,11 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
     /// Runs on the lane of the directory, which has the token now. Its partitions take turns, because the queue of a busy one may never
     /// become empty.
     /// </summary>
-    void ILaneWork.Run(Lane lane) => RunQueued(lane, lanes.IsDraining ? int.MaxValue : 1, submitted: null);
+    void ILaneWork.Run(Lane lane) => RunQueued(lane, Lanes.IsDraining ? int.MaxValue : 1, submitted: null);
 
-    private bool MustUseDirectoryLane => lanes.TakeAllWrites || log.Directory.Writes.IsStalling;
+    private IDirectoryLanes Lanes => services.DirectoryLanes;
+
+    private bool MustUseDirectoryLane => Lanes.TakeAllWrites || log.Directory.Writes.IsStalling;
 
     /// <summary>
     /// Does the queued work. It begins with <paramref name="submitted"/> if a caller of <see cref="Submit"/> waits for that.
@@ -65,7 +69,7 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
             if (PeekNextOrGiveBack() is not { } next) return;
             if (limit != int.MaxValue && (done >= limit || MustUseDirectoryLane || next.IsSlow))
             {
-                lanes.Post(log.Directory, laneKey, this);
+                Lanes.Post(log.Directory, laneKey, this);
                 return;
             }
             work = TakeNext();
@@ -85,6 +89,8 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
     /// </summary>
     private void Run(PartitionWork work, Lane lane)
     {
+        IoSlot slot = services.Io.SlotOf(lane);
+        slot.Begin(log.Directory, work.IsSlow ? IoKind.Background : IoKind.Write);
         try
         {
             work.Run(log, lane);
@@ -93,6 +99,7 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes, ulong
         {
             log.Directory.TakeOffline($"writing to the log of {log.Partition} failed: {fault.Message}", fault);
         }
+        slot.End();
     }
 
     private void Enqueue(PartitionWork work)

@@ -1,0 +1,38 @@
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Metadata.Health;
+
+/// <summary>
+/// Diagnoses the ports for clients. Brokers don't use these ports, and often can't, so a silent one is weak evidence. It counts only if
+/// the address has responded before, no prober reaches it now, and the same listener of every other broker still responds.
+/// </summary>
+internal static class ClientPortSymptoms
+{
+    public static void Add(HealthSurvey survey, List<Diagnosis> found)
+    {
+        var listeners = survey.LinksOf(LinkKind.Client)
+            .Where(probe => survey.IsActiveBroker(probe.Link.NodeId) && !IsStopped(probe.From) && !IsStopped(probe.Link.NodeId))
+            .GroupBy(static probe => probe.Link.Listener, StringComparer.Ordinal).ToArray();
+        foreach (var listener in listeners)
+        {
+            var closedPorts = listener.GroupBy(static probe => probe.Link.NodeId)
+                .Where(static port => port.All(static probe => probe.Link.SilentMs >= HealthLimits.SuspectMs)).ToArray();
+            int closedSinceReached = closedPorts.Count(static port => port.Any(static probe => probe.Link.WasReached));
+            foreach (var port in closedPorts)
+            {
+                NodeVitalsLink longest = port.Select(static probe => probe.Link).MaxBy(static link => link.SilentMs)!;
+                bool wasReached = port.Any(static probe => probe.Link.WasReached);
+                bool isOdd = wasReached || (survey.IsReachableElsewhere(listener.Key) && !HealthSurvey.IsNewBroker(survey.Image, port.Key));
+                if (!isOdd) continue;
+
+                int limitMs = longest.HasAnswered ? HealthLimits.StallMs : HealthLimits.StallMs + HealthLimits.FirstResponseMs;
+                Impact impact = wasReached && closedSinceReached == 1 ? Impact.Stops : Impact.None;
+                found.Add(new Diagnosis(
+                    port.Key, Sickness.PortUnreachable, impact, IsConfirmed: longest.SilentMs >= limitMs,
+                    LinkSymptoms.DescribeClosedPort(port.Key, port.Select(static probe => probe.From), longest)));
+            }
+        }
+
+        bool IsStopped(int nodeId) => found.Exists(diagnosis => diagnosis.NodeId == nodeId && diagnosis.Impact == Impact.Stops);
+    }
+}

@@ -1,0 +1,18 @@
+namespace Sluice.Metadata.Health;
+
+/// <summary>What the evidence says about one node.</summary>
+/// <param name="NodeId">The culprit.</param>
+/// <param name="Sickness">What is wrong.</param>
+/// <param name="Impact">What that does to clients while the node keeps its roles.</param>
+/// <param name="IsConfirmed">False while the evidence is too young. A suspicion is not shown, but protects other nodes.</param>
+/// <param name="Cause">A sentence that names the node, and its disk or link.</param>
+internal sealed record Diagnosis(int NodeId, Sickness Sickness, Impact Impact, bool IsConfirmed, string Cause);
+
+/// <summary>How much a sick node hurts clients, the least first.</summary>
+internal enum Impact
+{
+    /// <summary>A demotion would not help.</summary>
+    None,
+    Degrades,
+    Stops,
+}

@@ -1,0 +1,54 @@
+namespace Sluice.Metadata.Health;
+
+/// <summary>The thresholds of the rules in <c>docs/internals/health.md</c>.</summary>
+internal static class HealthLimits
+{
+    /// <summary>The time between two probes. Nodes measure silence in their own ticks, so a paused node accuses nobody.</summary>
+    public const int TickMs = 500;
+
+    /// <summary>A write, a processor loop or a port that has not responded for so long has stalled.</summary>
+    public const int StallMs = 2_500;
+
+    /// <summary>
+    /// From here on, a stall is suspected. Reports are up to two ticks apart, so when one node confirms a stall, all others that see the
+    /// same fault at least suspect it.
+    /// </summary>
+    public const int SuspectMs = StallMs - (3 * TickMs);
+
+    /// <summary>The additional time for a link's first response, which needs a handshake with a process that has just started.</summary>
+    public const int FirstResponseMs = 7_500;
+
+    /// <summary>How long a leader trusts a confirmation of its metadata. The lease ends before a silent leader is replaced.</summary>
+    public const int LeaseMs = StallMs - (2 * TickMs);
+
+    /// <summary>A new broker's port that has never responded counts as closed after this time.</summary>
+    public const int AdmissionMs = 5_000;
+
+    /// <summary>A probe is late if it takes so much longer than the quickest recent one. A lost packet costs at least 200 ms.</summary>
+    public const int LateMs = 150;
+
+    public const int LossyPercent = 30;
+    public const int SuspectedLossyPercent = 12;
+
+    public const int SlowWriteMs = 100;
+
+    /// <summary>A slow disk takes at least this many times as long as the next slowest.</summary>
+    public const int SlowWriteFactor = 5;
+
+    /// <summary>A disk that takes more is busy, however long its writes take.</summary>
+    public const long BusyDiskBytesPerSecond = 4 << 20;
+
+    /// <summary>Clocks that differ by no more agree.</summary>
+    public const long ClockToleranceMs = 60_000;
+
+    /// <summary>A leader whose clock is off by more would refuse the timestamps of producers, or write wrong ones.</summary>
+    public const long WrongClockMs = 600_000;
+
+    /// <summary>Returns the age at which unfinished I/O has stalled. What no producer waits for may take longer on a busy disk.</summary>
+    public static int StallMsOf(IoKind kind) => kind switch
+    {
+        IoKind.Write or IoKind.FlushBeforeAck => StallMs,
+        IoKind.Read or IoKind.Metadata => 8_000,
+        _ => 30_000,
+    };
+}

@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using Sluice.Metadata.Images;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Metadata.Health;
+
+/// <summary>What one node knows about the health of the cluster at one moment. Immutable, and so are its vitals.</summary>
+internal sealed record HealthSurvey
+{
+    public required MetadataImage Image { get; init; }
+
+    /// <summary>The latest vitals of the nodes that were heard within <see cref="HealthLimits.StallMs"/>, and those of this node.</summary>
+    public required ImmutableSortedDictionary<int, NodeVitals> Vitals { get; init; }
+
+    public DemotedBrokers Demoted { get; init; } = DemotedBrokers.None;
+
+    /// <summary>The leader of the quorum, or −1.</summary>
+    public int ActiveController { get; init; } = -1;
+
+    /// <summary>False while an active broker has never sent vitals, because it is Apache Kafka or an older Sluice.</summary>
+    public bool DoAllBrokersReport { get; init; } = true;
+
+    /// <summary>Returns true if the broker has no replicas in a cluster that has some.</summary>
+    public static bool IsNewBroker(MetadataImage image, int brokerId) =>
+        image.Topics.PartitionCount > 0 && image.Topics.CountReplicas(brokerId) == 0;
+
+    public bool IsActiveBroker(int nodeId) => Image.Cluster.IsActive(nodeId);
+
+    /// <summary>Returns true if some node reaches all its peers on this listener. Otherwise the listener may be behind NAT.</summary>
+    public bool IsReachableElsewhere(string listener) => Vitals.Values.Any(vitals => vitals.ReachedListeners.Contains(listener));
+
+    /// <summary>Returns the reported links of one kind, each with the node that probes it.</summary>
+    public IEnumerable<(int From, NodeVitalsLink Link)> LinksOf(LinkKind kind) =>
+        from vitals in Vitals.Values
+        from link in vitals.Links
+        where link.Kind == (sbyte)kind
+        select (vitals.NodeId, link);
+}

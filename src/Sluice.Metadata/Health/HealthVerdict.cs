@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+
+namespace Sluice.Metadata.Health;
+
+/// <summary>The one judge of sick nodes. Every node judges its own survey, and the active controller acts on its verdict.</summary>
+/// <param name="Survey">The evidence.</param>
+/// <param name="Diagnoses">The confirmed diagnoses, the worst first.</param>
+/// <param name="Outlier">The diagnosis of the only broker that should give up its roles, or null.</param>
+internal sealed record HealthVerdict(HealthSurvey Survey, ImmutableArray<Diagnosis> Diagnoses, Diagnosis? Outlier)
+{
+    public static HealthVerdict Judge(HealthSurvey survey)
+    {
+        // The order matters: a node's own stall explains the silence of its links, and that explains their lateness.
+        List<Diagnosis> found = [];
+        NodeSymptoms.AddStalls(survey, found);
+        Admission.AddUnreached(survey, found);
+        LinkSymptoms.AddBroken(survey, LinkKind.Broker, found);
+        ClientPortSymptoms.Add(survey, found);
+        LinkSymptoms.AddLossy(survey, found);
+        NodeSymptoms.AddSlowDisk(survey, found);
+        NodeSymptoms.AddClocks(survey, found);
+        LinkSymptoms.AddBroken(survey, LinkKind.Controller, found);
+
+        ImmutableArray<Diagnosis> confirmed =
+            [.. found.Where(static diagnosis => diagnosis.IsConfirmed).OrderByDescending(static diagnosis => diagnosis.Impact)];
+        return new HealthVerdict(survey, confirmed, FindOutlier(survey, found));
+    }
+
+    /// <summary>Returns the worst reason for which a node should not have roles, or null if it is healthy enough for them.</summary>
+    public Diagnosis? FindHarm(int nodeId) =>
+        Diagnoses.FirstOrDefault(diagnosis => diagnosis.NodeId == nodeId && diagnosis.Impact != Impact.None);
+
+    /// <summary>
+    /// Only the worst impact counts. If a second broker is even suspected of it, the trouble may be everywhere, and a demotion would only
+    /// move the load.
+    /// </summary>
+    private static Diagnosis? FindOutlier(HealthSurvey survey, List<Diagnosis> found)
+    {
+        if (!survey.DoAllBrokersReport) return null;
+        List<Diagnosis> candidates = found.FindAll(diagnosis => diagnosis.Impact != Impact.None && MayHaveRoles(diagnosis.NodeId));
+        if (candidates.Count == 0) return null;
+
+        Impact worstImpact = candidates.Max(static diagnosis => diagnosis.Impact);
+        List<Diagnosis> worst = candidates.FindAll(diagnosis => diagnosis.Impact == worstImpact);
+        int suspect = worst[0].NodeId;
+        if (worst.Exists(diagnosis => diagnosis.NodeId != suspect)) return null;
+
+        bool hasPeer = survey.Image.Cluster.Brokers.Keys.Any(id => id != suspect && MayHaveRoles(id));
+        return hasPeer ? worst.Find(static diagnosis => diagnosis.IsConfirmed) : null;
+
+        bool MayHaveRoles(int nodeId) =>
+            survey.IsActiveBroker(nodeId) && !survey.Demoted.Drained.Contains(nodeId)
+            && !(survey.Demoted.Sick.Contains(nodeId) && HealthSurvey.IsNewBroker(survey.Image, nodeId));
+    }
+}

@@ -1,0 +1,24 @@
+namespace Sluice.Metadata.Health;
+
+/// <summary>What is wrong with a node.</summary>
+internal enum Sickness
+{
+    DiskStalled,
+    DiskSlow,
+
+    /// <summary>A processor loop doesn't respond, and no I/O explains that.</summary>
+    NodeStalled,
+
+    /// <summary>Nobody reaches the node, and it reaches nobody.</summary>
+    NodeSilent,
+
+    /// <summary>The node runs, but one of its advertised ports doesn't respond.</summary>
+    PortUnreachable,
+
+    LinkBroken,
+    LinkLossy,
+    ClockWrong,
+
+    /// <summary>The node is a new broker with a port that no peer has reached.</summary>
+    NotAdmitted,
+}

@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using Sluice.Base;
+using Sluice.Metadata.Health;
+
+namespace Sluice.Server.Runtime;
+
+/// <summary>
+/// What a node may trust about itself, compared with its peers. The vitals lane writes it, and any lane reads it. The lease and the clock
+/// are compared with the caller's own time, so they hold even if the vitals lane has not run since a pause or a jump of the clock.
+/// </summary>
+internal sealed class NodeStanding
+{
+    private const long Unknown = long.MinValue;
+
+    private long _leaseEndNs = Instant.Never.Nanoseconds;
+    private long _agreedLeadMs = Unknown;
+    private volatile bool _isRefusingClients;
+    private volatile NodeFinding[] _findings = [];
+
+    /// <summary>True while the node may have been replaced, so that clients must go to other brokers.</summary>
+    public bool IsRefusingClients
+    {
+        get => _isRefusingClients;
+        set => _isRefusingClients = value;
+    }
+
+    /// <summary>The sick nodes of the cluster, as this node sees them.</summary>
+    public IReadOnlyList<NodeFinding> Findings => _findings;
+
+    /// <summary>How far the wall clock of the majority is ahead of this node's monotonic clock, or null if no peer has told.</summary>
+    public long? AgreedLeadMs
+    {
+        get => Volatile.Read(ref _agreedLeadMs) is not Unknown and long lead ? lead : null;
+        set => Volatile.Write(ref _agreedLeadMs, value ?? Unknown);
+    }
+
+    public void SetFindings(ImmutableArray<NodeFinding> findings) => _findings = [.. findings];
+
+    public void SetLeaseEnd(Instant end) => Volatile.Write(ref _leaseEndNs, end.Nanoseconds);
+
+    /// <summary>Returns true if no other broker can have taken over a partition that this node thinks it leads.</summary>
+    public bool HasLease(Instant now) => now.Nanoseconds < Volatile.Read(ref _leaseEndNs);
+
+    /// <summary>Returns the wall-clock time by which things expire: this node's own, unless that is ahead of the majority.</summary>
+    public long ExpiryTimeMs(Instant now, long nowMs)
+    {
+        if (AgreedLeadMs is not { } leadMs) return nowMs;
+        long agreedMs = now.Milliseconds + leadMs;
+        return nowMs > agreedMs && !ClockVote.Agree(nowMs, agreedMs) ? agreedMs : nowMs;
+    }
+}

@@ -1,0 +1,110 @@
+using Sluice.Metadata.Health;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Runtime;
+using Sluice.Storage.Logs;
+
+namespace Sluice.Server.Vitals;
+
+/// <summary>Reads the I/O slots of a node once a tick, and tells from them how its disks are doing. Owned by the vitals lane.</summary>
+internal sealed class DiskMeter(IoWatch watch)
+{
+    private const int WindowTicks = 8;
+
+    /// <summary>The latency is a median of so many ticks at least, so that one hiccup makes no slow disk.</summary>
+    private const int MinTicksWithWrites = 4;
+
+    private readonly List<SlotState> _slots = [];
+    private readonly List<Disk> _disks = [];
+
+    public void Measure()
+    {
+        foreach (Disk disk in _disks) disk.BeginTick();
+        IReadOnlyList<IoSlot> slots = watch.Slots;
+        while (_slots.Count < slots.Count) _slots.Add(new SlotState());
+        for (int i = 0; i < slots.Count; i++)
+        {
+            if (slots[i].Directory is { } directory) Measure(slots[i], _slots[i], DiskOf(directory));
+        }
+    }
+
+    /// <summary>Adds the disks to the vitals. A directory that is offline has no replicas with roles any more.</summary>
+    public void Describe(NodeVitals vitals) =>
+        vitals.Disks.AddRange(_disks.Where(static disk => !disk.Directory.IsOffline).Select(static disk => disk.Describe()));
+
+    private static void Measure(IoSlot slot, SlotState state, Disk disk)
+    {
+        (IoKind kind, long progress) = (slot.Kind, slot.Progress);
+        bool isUnfinished = kind != IoKind.None && progress == state.Progress;
+        state.UnfinishedMs = isUnfinished ? Math.Min(state.UnfinishedMs, int.MaxValue - HealthLimits.TickMs) + HealthLimits.TickMs : 0;
+        state.Progress = progress;
+        if (isUnfinished) disk.OnUnfinished(kind, state.UnfinishedMs);
+
+        (long count, long nanoseconds, long bytes) = slot.Writes;
+        disk.OnWritten(count - state.Writes.Count, nanoseconds - state.Writes.Nanoseconds, bytes - state.Writes.Bytes);
+        state.Writes = (count, nanoseconds, bytes);
+    }
+
+    private Disk DiskOf(LogDirectory directory)
+    {
+        foreach (Disk known in _disks)
+        {
+            if (known.Directory == directory) return known;
+        }
+        _disks.Add(new Disk(directory));
+        return _disks[^1];
+    }
+
+    private sealed class SlotState
+    {
+        public long Progress { get; set; }
+
+        public int UnfinishedMs { get; set; }
+
+        public (long Count, long Nanoseconds, long Bytes) Writes { get; set; }
+    }
+
+    private sealed class Disk(LogDirectory directory)
+    {
+        private readonly (long Count, long Nanoseconds, long Bytes)[] _ticks = new (long, long, long)[WindowTicks];
+        private int _current;
+        private IoKind _kind;
+        private int _unfinishedMs;
+
+        public LogDirectory Directory => directory;
+
+        public void BeginTick()
+        {
+            _current = (_current + 1) % WindowTicks;
+            _ticks[_current] = default;
+            (_kind, _unfinishedMs) = (IoKind.None, 0);
+        }
+
+        /// <summary>Keeps the operation that is most overdue. A write that hangs behind a long flush matters more than the flush.</summary>
+        public void OnUnfinished(IoKind kind, int unfinishedMs)
+        {
+            bool isWorse = (double)unfinishedMs / HealthLimits.StallMsOf(kind) > (double)_unfinishedMs / HealthLimits.StallMsOf(_kind);
+            if (isWorse) (_kind, _unfinishedMs) = (kind, unfinishedMs);
+        }
+
+        public void OnWritten(long count, long nanoseconds, long bytes)
+        {
+            ref var tick = ref _ticks[_current];
+            tick = (tick.Count + count, tick.Nanoseconds + nanoseconds, tick.Bytes + bytes);
+        }
+
+        public NodeVitalsDisk Describe()
+        {
+            long[] latenciesNs =
+                [.. _ticks.Where(static tick => tick.Count > 0).Select(static tick => tick.Nanoseconds / tick.Count).Order()];
+            long medianMs = latenciesNs.Length < MinTicksWithWrites ? -1 : latenciesNs[(latenciesNs.Length - 1) / 2] / 1_000_000;
+            return new NodeVitalsDisk
+            {
+                Path = directory.Path,
+                IoKind = (sbyte)_kind,
+                UnfinishedMs = _unfinishedMs,
+                WriteLatencyMs = (int)Math.Min(medianMs, int.MaxValue),
+                WriteBytesPerSecond = _ticks.Sum(static tick => tick.Bytes) * 1000 / (WindowTicks * HealthLimits.TickMs),
+            };
+        }
+    }
+}

@@ -1,0 +1,152 @@
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Metadata.Health;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
+
+namespace Sluice.Server.Vitals;
+
+/// <summary>
+/// Probes a peer's port for brokers or controllers over one lasting connection. Each probe takes this node's vitals there, and brings back
+/// the peer's vitals, its clock, and how far its metadata is. Owned by the vitals lane.
+/// </summary>
+/// <param name="target">The port.</param>
+/// <param name="connection">The connection to it.</param>
+/// <param name="lane">The vitals lane.</param>
+/// <param name="ownVitals">Returns this node's encoded vitals.</param>
+/// <param name="onAnswered">Gets the peer's encoded vitals.</param>
+internal sealed class ExchangeLink(
+    LinkTarget target, PeerConnection connection, Lane lane, Func<byte[]> ownVitals, Action<byte[]> onAnswered) : Link(target)
+{
+    /// <summary>A peer without vitals is asked again after so many ticks, because it may have been upgraded.</summary>
+    private const int UnsupportedTicks = 40;
+
+    /// <summary>A refused connection fails sooner, even after the longest pause between two attempts to connect.</summary>
+    private const int HangingTicks = 4;
+
+    private const int KeptRoundTrips = 8;
+    private const sbyte ControllerEndpoints = 2;
+
+    private readonly Queue<long> _roundTripsMs = new();
+    private TickWindow _lateTicks;
+    private Instant? _sentAt; // of the probe that is under way
+    private int _ticksSinceSent;
+    private bool _wasAnsweredInTick = true;
+    private bool _wasLateInTick;
+    private bool _hasHung; // since the last response
+    private (Instant SentAt, long Offset)? _oldestUnapplied;
+    private (Instant SentAt, long Offset)? _latest;
+    private Instant _confirmedAt = lane.Now;
+
+    /// <summary>True if the peer has responded without vitals: it is Apache Kafka or an older Sluice.</summary>
+    public bool IsUnsupported { get; private set; }
+
+    /// <summary>
+    /// True if the peer's machine has closed the connection and refuses new ones, so its process has ended. A refusal after silence proves
+    /// nothing, because a firewall may send it.
+    /// </summary>
+    public bool HasEnded { get; private set; }
+
+    /// <summary>True if the peer's metadata has this node as a broker that is fenced or demoted.</summary>
+    public bool SaysReplaced { get; private set; }
+
+    /// <summary>For how many ticks this node has lacked metadata that the peer has.</summary>
+    public int BehindTicks { get; private set; }
+
+    /// <summary>How far the peer's wall clock is ahead of this node's monotonic clock, or null if it has not told.</summary>
+    public long? ClockLeadMs { get; private set; }
+
+    /// <summary>A peer that has just started gets more time, as when it is judged.</summary>
+    public bool IsSilent => !HasEnded && SilentMs >= HealthLimits.StallMs + (HasAnswered ? 0 : HealthLimits.FirstResponseMs);
+
+    public PeerContact Contact => new(Target.NodeId, HasEnded ? lane.Now : _confirmedAt, IsSilent);
+
+    protected override sbyte LatePercent => _lateTicks.Percent;
+
+    public override void Measure()
+    {
+        if (_ticksSinceSent < int.MaxValue) _ticksSinceSent++;
+        if (IsUnsupported) return;
+        if (!_wasAnsweredInTick) OnSilentTick();
+        if (_sentAt is not null && _ticksSinceSent >= HangingTicks) (_hasHung, HasEnded) = (true, false);
+
+        bool isWaitingLong = _sentAt is { } sentAt && IsLate(lane.Now.MsSince(sentAt));
+        if (HasAnswered) _lateTicks.Add(_wasLateInTick || isWaitingLong);
+        BehindTicks = _oldestUnapplied is null ? 0 : BehindTicks + 1;
+        _wasAnsweredInTick = _wasLateInTick = false;
+    }
+
+    public override void Probe()
+    {
+        if (_sentAt is not null || (IsUnsupported && _ticksSinceSent < UnsupportedTicks)) return;
+        (_sentAt, _ticksSinceSent) = (lane.Now, 0);
+        connection.Send(new PeerRequest<DescribeClusterResponse>(ApiKey.DescribeCluster, CreateRequest, OnResponse)
+        {
+            Unsupported = () => OnResponse(new DescribeClusterResponse()),
+        });
+    }
+
+    /// <summary>The node serves from metadata up to this offset. So the peer had nothing newer when it gave a lower one.</summary>
+    public void OnApplied(long offset)
+    {
+        if (_oldestUnapplied is { } oldest && oldest.Offset <= offset)
+        {
+            (_confirmedAt, BehindTicks) = (oldest.SentAt, 0);
+            _oldestUnapplied = _latest;
+        }
+        if (_latest is { } latest && latest.Offset <= offset)
+        {
+            (_confirmedAt, BehindTicks) = (latest.SentAt, 0);
+            _oldestUnapplied = _latest = null;
+        }
+    }
+
+    public override void Close() => connection.Close();
+
+    private DescribeClusterRequest CreateRequest(short version)
+    {
+        var request = new DescribeClusterRequest { Vitals = ownVitals() };
+        if (Target.Kind == LinkKind.Controller && version > 0) request.EndpointType = ControllerEndpoints;
+        return request;
+    }
+
+    private void OnResponse(DescribeClusterResponse? response)
+    {
+        Instant sentAt = _sentAt!.Value;
+        _sentAt = null;
+        if (response is null)
+        {
+            HasEnded = connection.IsRefused && !_hasHung;
+            _wasLateInTick = true;
+            return;
+        }
+
+        // A stall that was reported as one must not look like packet loss afterwards.
+        bool endsStall = SilentMs >= HealthLimits.StallMs;
+        if (endsStall) _lateTicks = default;
+        OnAnswered();
+        (_wasAnsweredInTick, _hasHung, HasEnded) = (true, false, false);
+
+        // A node that is starting doesn't know yet whether this one may probe it.
+        IsUnsupported = !response.Probe.IsIncluded && response.ErrorCode != (short)ErrorCode.NotController;
+        if (!response.Probe.IsIncluded) return;
+
+        long roundTripMs = lane.Now.MsSince(sentAt);
+        _wasLateInTick = !endsStall && (_wasLateInTick || IsLate(roundTripMs));
+        _roundTripsMs.Enqueue(roundTripMs);
+        if (_roundTripsMs.Count > KeptRoundTrips) _roundTripsMs.Dequeue();
+
+        // This node may have been paused while the response waited for it.
+        if (roundTripMs < HealthLimits.StallMs) ClockLeadMs = response.Probe.WallClockMs - lane.Now.Milliseconds;
+        SaysReplaced = !response.Probe.IsProberActive;
+        _latest = (sentAt, response.Probe.MetadataOffset);
+        _oldestUnapplied ??= _latest;
+        onAnswered(response.Probe.Vitals);
+    }
+
+    /// <summary>
+    /// Distance and full queues delay all probes alike, while lost packets delay some. So the recent quickest one is the norm.
+    /// </summary>
+    private bool IsLate(long waitedMs) => _roundTripsMs.Count > 0 && waitedMs > _roundTripsMs.Min() + HealthLimits.LateMs;
+}

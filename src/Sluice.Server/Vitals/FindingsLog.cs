@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Base;
+using Sluice.Metadata.Health;
+using Sluice.Server.Runtime;
+
+namespace Sluice.Server.Vitals;
+
+/// <summary>Logs each finding when it appears and when it ends: events 9750 and 9751. Owned by the vitals lane.</summary>
+internal sealed partial class FindingsLog(ILogger log)
+{
+    private readonly LogLimit _limit = new(lines: 30, periodMs: 60_000);
+    private readonly HashSet<(string Kind, int NodeId)> _logged = [];
+
+    public void Follow(IReadOnlyList<NodeFinding> findings, Instant now)
+    {
+        foreach ((string kind, int nodeId) in _logged)
+        {
+            if (findings.Any(finding => finding.Kind == kind && finding.NodeId == nodeId)) continue;
+            _logged.Remove((kind, nodeId));
+            Ended(log, kind, nodeId);
+        }
+
+        // A finding that the limit holds back is logged later, if it lasts.
+        foreach (NodeFinding finding in findings)
+        {
+            if (_logged.Contains((finding.Kind, finding.NodeId)) || !_limit.TryTake(now, out _)) continue;
+            _logged.Add((finding.Kind, finding.NodeId));
+            Found(log, finding.Kind, finding.Cause, finding.Effect, finding.Remedy);
+        }
+    }
+
+    [LoggerMessage(9750, LogLevel.Warning, "Health: {Kind}. {Cause} {Effect} {Remedy}")]
+    private static partial void Found(ILogger log, string kind, string cause, string effect, string remedy);
+
+    [LoggerMessage(9751, LogLevel.Information, "Health: {Kind} has ended for node {NodeId}.")]
+    private static partial void Ended(ILogger log, string kind, int nodeId);
+}

@@ -1,0 +1,161 @@
+using System.Collections.Immutable;
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Base.Transports;
+using Sluice.Metadata.Health;
+using Sluice.Metadata.Images;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
+using Sluice.Server.Runtime;
+
+namespace Sluice.Server.Vitals;
+
+/// <summary>
+/// Runs the vitals lane, which never waits for a disk. Twice a second it measures this node, exchanges vitals with the peers, and judges
+/// the cluster. The verdict becomes this node's findings, and the active controller demotes by its own. See
+/// <c>docs/internals/health.md</c>.
+/// </summary>
+internal sealed class VitalsMonitor : ILaneOwner
+{
+    private readonly VitalsServices _services;
+    private readonly PeerLinks _links;
+    private readonly PeerVitals _peers = new();
+    private readonly FindingsLog _log;
+    private readonly ActionTimer _timer;
+    private readonly Dictionary<int, string> _lastCauses = [];
+    private (ProcessorLoop Loop, LanePulse Pulse)[] _loops = [];
+    private OwnVitals? _own;
+    private LeaderGuard? _guard;
+    private Instant _tickDue;
+    private bool _doesWriteHang;
+    private volatile byte[] _encoded = [];
+
+    public VitalsMonitor(VitalsServices services, Action<Lane, Exception> fault)
+    {
+        _services = services;
+        Lane = services.Scheduler.Create(new LaneSettings("vitals"), this, services.Transport, fault);
+        _links = new PeerLinks(services, Lane, () => _encoded, OnAnswered);
+        _log = new FindingsLog(services.Log);
+        _timer = new ActionTimer(Tick);
+    }
+
+    public Lane Lane { get; }
+
+    /// <summary>Begins to probe. Can be called once, from any lane.</summary>
+    /// <param name="brokerLoops">The loops that serve clients and brokers. A node that is only a controller has none.</param>
+    public void Start(IReadOnlyList<ProcessorLoop> brokerLoops) => Lane.Post(lane =>
+    {
+        _loops = [.. brokerLoops.Select(loop => (loop, new LanePulse(loop.Lane, _services.Scheduler.Time)))];
+        _own = new OwnVitals(_services, _links, [.. _loops.Select(static watched => watched.Pulse)]);
+        _tickDue = lane.Now;
+        Tick(lane);
+    });
+
+    /// <summary>The broker is unfenced, and has clients from now on. Can be called from any lane.</summary>
+    public void OnServing() => Lane.Post(_ => _guard = new LeaderGuard(_services, _links, _loops));
+
+    /// <summary>
+    /// Ends the probes and the lane, and then calls <paramref name="onStopped"/>. This must come before the lanes stop that are watched,
+    /// or they would seem to hang. Can be called from any lane.
+    /// </summary>
+    public void Stop(Action onStopped) => Lane.Post(lane =>
+    {
+        lane.Disarm(_timer);
+        _links.Close();
+        _services.Scheduler.Stop(lane);
+        onStopped();
+    });
+
+    /// <summary>Takes the vitals in a peer's probe, and returns the response, or null if they can't be read. For any lane.</summary>
+    public DescribeClusterResponseProbe? Answer(byte[] probe)
+    {
+        if (VitalsCodec.Decode(probe) is not { } vitals) return null;
+        Lane.TryPost(_ => Add(vitals)); // If the mailbox is full, the next probe brings newer ones.
+        MetadataImage image = _services.Metadata.Image;
+        bool isReplaced = image.Cluster.Broker(vitals.NodeId) is { } broker
+            && (broker.Fenced || DemotedBrokers.Of(image.Configs).Contains(broker.Id));
+        return new DescribeClusterResponseProbe
+        {
+            IsIncluded = true,
+            WallClockMs = Clock.NowMs(_services.Scheduler.Time),
+            MetadataOffset = image.Provenance.Offset,
+            IsProberActive = !isReplaced,
+            Vitals = _encoded,
+        };
+    }
+
+    void ILaneOwner.OnReady(Lane lane, in ReadyEvent ready) => ((ISocketOwner)ready.Token).OnReady(ready.Readiness);
+
+    bool ILaneOwner.EndOfStep(Lane lane) => false;
+
+    private void Tick(Lane lane)
+    {
+        long delayMs = lane.Now.MsSince(_tickDue);
+        lane.Arm(_timer, _tickDue = lane.Now.PlusMs(HealthLimits.TickMs));
+        MetadataImage image = _services.Metadata.Image;
+
+        foreach (Link link in _links.All) link.Measure();
+        _links.Follow(image, _services.Metadata.Voters);
+        NodeVitals own = _own!.Measure(image, delayMs, lane);
+        _encoded = VitalsCodec.Encode(own);
+        foreach (Link link in _links.All) link.Probe();
+
+        _peers.EndTick(image, _services.Metadata.Voters);
+        _peers.Add(own, image, _services.Metadata.Voters);
+        _doesWriteHang = own.Disks.Exists(static disk =>
+            (IoKind)disk.IoKind is IoKind.Write or IoKind.FlushBeforeAck && disk.UnfinishedMs >= HealthLimits.SuspectMs);
+        CheckRoles();
+
+        HealthVerdict verdict = HealthVerdict.Judge(Survey(image));
+        _services.Metadata.OnHealthVerdict(verdict);
+        Publish(verdict, lane.Now);
+    }
+
+    private void OnAnswered(byte[] encoded)
+    {
+        if (VitalsCodec.Decode(encoded) is { } vitals) Add(vitals);
+
+        // A node that starts with a wrong clock must know that before it loads its groups and transactions.
+        if (_services.Standing.AgreedLeadMs is null) _own!.CompareClocks(Lane.Now, Lane.NowMs);
+        CheckRoles();
+    }
+
+    private void Add(NodeVitals vitals)
+    {
+        if (vitals.NodeId != _services.Settings.NodeId) _peers.Add(vitals, _services.Metadata.Image, _services.Metadata.Voters);
+    }
+
+    private void CheckRoles() => _guard?.Check(_doesWriteHang, Lane.Now);
+
+    private HealthSurvey Survey(MetadataImage image)
+    {
+        DemotedBrokers demoted = DemotedBrokers.Of(image.Configs);
+        return new HealthSurvey
+        {
+            Image = image,
+            Vitals = _peers.ListFresh(),
+            Demoted = _guard is { IsToldReplaced: true } ? demoted.WithSick(_services.Settings.NodeId) : demoted,
+            ActiveController = _services.Metadata.LeaderId,
+            DoAllBrokersReport = _peers.HaveAllBrokersReported(image),
+        };
+    }
+
+    private void Publish(HealthVerdict verdict, Instant now)
+    {
+        foreach (int id in _lastCauses.Keys)
+        {
+            if (!verdict.Survey.Demoted.Contains(id) && verdict.FindHarm(id) is null) _lastCauses.Remove(id);
+        }
+        foreach (Diagnosis diagnosis in verdict.Diagnoses.Where(static diagnosis => diagnosis.Impact != Impact.None))
+            _lastCauses.TryAdd(diagnosis.NodeId, diagnosis.Cause);
+
+        ImmutableArray<NodeFinding> findings = NodeFinding.Of(verdict, _lastCauses);
+
+        // Seen from an isolated node, the others are silent. That says nothing about them.
+        if (_guard is { IsIsolated: true }) findings = findings.RemoveAll(finding => finding.NodeId != _services.Settings.NodeId);
+        if (_guard?.Refusal is { } refusal)
+            findings = [refusal, .. findings.Where(static finding => finding.Kind != NodeFinding.NodeDemoted)];
+        _services.Standing.SetFindings(findings);
+        _log.Follow(findings, now);
+    }
+}

@@ -1,0 +1,55 @@
+using Sluice.Base;
+using Sluice.Metadata.Health;
+using Xunit;
+
+namespace Sluice.Tests.Metadata.Health;
+
+public sealed class LeaseAndClockTests
+{
+    private const long DayMs = 86_400_000;
+
+    [Theory]
+    [InlineData(new[] { 9_000, 8_000, 1_000 }, new[] { 8_000, 1_000 }, 8_000)] // one voter is silent
+    [InlineData(new[] { 9_000, 1_000, 2_000 }, new[] { 1_000, 2_000 }, 2_000)] // the broker is isolated
+    [InlineData(new[] { 1_000, 1_000, 1_000 }, new[] { 8_000, 9_000 }, 8_000)] // only the quorum is lost
+    [InlineData(new[] { 9_000, 9_000, 1_000, 1_000, 1_000 }, new[] { 9_000, 1_000, 1_000, 1_000 }, 1_000)] // two of five are cut off
+    [InlineData(new[] { 9_000, 1_000 }, new[] { 1_000 }, 1_000)] // half is no majority
+    public void A_lease_runs_from_the_confirmation_by_most_voters_or_by_all_brokers(int[] voters, int[] brokers, int confirmedAtMs) =>
+        Assert.Equal(At(confirmedAtMs + HealthLimits.LeaseMs), LeaseRules.FindLeaseEnd(ConfirmedAt(voters), ConfirmedAt(brokers)));
+
+    [Fact]
+    public void The_lease_of_the_only_broker_never_ends() => Assert.Equal(Instant.Never, LeaseRules.FindLeaseEnd(ConfirmedAt([0]), []));
+
+    [Fact]
+    public void A_lease_ends_before_a_silent_leader_can_be_demoted() =>
+        Assert.True(HealthLimits.LeaseMs + HealthLimits.TickMs < HealthLimits.StallMs);
+
+    [Theory]
+    [InlineData(new[] { false, true, true }, new[] { true, true }, true, true)]
+    [InlineData(new[] { false, true, true }, new[] { true, true }, false, false)] // nobody can replace it
+    [InlineData(new[] { false, false, true }, new[] { false, true }, true, false)] // one node is silent
+    [InlineData(new[] { true, true, true }, new[] { false, false }, true, false)] // only the quorum is lost
+    public void A_broker_is_isolated_if_most_voters_and_a_possible_successor_are_silent(
+        bool[] silentVoters, bool[] silentBrokers, bool sharesPartitions, bool isIsolated) =>
+        Assert.Equal(isIsolated, LeaseRules.IsIsolated(Silent(silentVoters), Silent(silentBrokers), _ => sharesPartitions));
+
+    [Theory]
+    [InlineData(new long[] { 5, 7, 30 * DayMs }, null, 7L)]
+    [InlineData(new long[] { -30 * DayMs, 5, 7 }, null, 5L)]
+    [InlineData(new long[] { 5, 30 * DayMs }, 3L, 3L)] // no majority, so the time before the jump stays
+    [InlineData(new long[] { -30 * DayMs, 5 }, 3L, 3L)]
+    [InlineData(new long[] { 5, 30 * DayMs }, null, 5L)]
+    [InlineData(new long[] { 30 * DayMs }, 3L, 3L)] // the node is alone
+    [InlineData(new long[] { 30 * DayMs, 30 * DayMs, 5 }, 3L, 30 * DayMs)] // most clocks were corrected
+    [InlineData(new long[] { long.MinValue, 5, 7, long.MaxValue, 6 }, null, 6L)]
+    public void The_clock_of_the_majority_counts(long[] leadsMs, long? previous, long agreed) =>
+        Assert.Equal(agreed, ClockVote.Count(leadsMs, previous));
+
+    private static Instant At(int milliseconds) => default(Instant).PlusMs(milliseconds);
+
+    private static PeerContact[] ConfirmedAt(int[] times) =>
+        [.. times.Select((time, id) => new PeerContact(id, At(time), IsSilent: false))];
+
+    private static PeerContact[] Silent(bool[] areSilent) =>
+        [.. areSilent.Select((isSilent, id) => new PeerContact(id, default, isSilent))];
+}

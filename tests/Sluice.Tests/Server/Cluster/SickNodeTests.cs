@@ -1,0 +1,280 @@
+using Sluice.Metadata.Images;
+using Sluice.Protocol;
+using Sluice.Protocol.Errors;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Settings;
+using Xunit;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>Whole nodes in simulated time, of which one half works.</summary>
+public sealed class SickNodeTests
+{
+    private const int DemotedWithinMs = 4_000;
+
+    [Fact]
+    public void A_broker_that_is_cut_off_is_replaced_and_sends_its_clients_away()
+    {
+        var cluster = new SickCluster();
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+
+        cluster.Cut(cluster.Sick, cluster.Others);
+
+        Assert.Null(cluster.Produce(cluster.Sick, partition, acks: -1));
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 1_500);
+        Assert.Null(cluster.Produce(cluster.Sick, partition, acks: 1));
+        Assert.Contains("may have been replaced", cluster.Sick.Node!.Telemetry.NotReadyReason, StringComparison.Ordinal);
+        Assert.Equal([$"node-isolated {cluster.Sick.Id}"], SickCluster.AskForFindings(cluster.Sick));
+        Assert.Equal([$"node-silent {cluster.Sick.Id}"], SickCluster.AskForFindings(cluster.Others[0]));
+    }
+
+    [Fact]
+    public void A_broker_that_is_cut_off_hands_out_no_stale_leaders()
+    {
+        var cluster = new SickCluster();
+        cluster.Cut(cluster.Sick, cluster.Others);
+        cluster.WaitUntilSickNodeHasNoRoles(DemotedWithinMs);
+        SteppedClient client = cluster.Sick.Connect();
+
+        client.Send(ApiKey.Metadata, version: 12, new MetadataRequest { Topics = [new() { Name = SickCluster.Topic }] });
+
+        cluster.WaitFor(() => !client.Pump() && client.IsClosed, withinMs: 100);
+        Assert.Equal(0, client.BytesWaiting);
+    }
+
+    [Fact]
+    public void A_leader_that_was_paused_until_it_was_replaced_acknowledges_nothing_with_acks_1()
+    {
+        var cluster = new SickCluster();
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+        cluster.Sick.Process!.IsPaused = true;
+        cluster.WaitUntilSickNodeHasNoRoles(DemotedWithinMs);
+
+        // The request is served before the node can notice anything.
+        cluster.Sick.Process.Held = lane => lane is "vitals" or "metadata";
+        cluster.Sick.Process.IsPaused = false;
+        SteppedClient client = cluster.Sick.Connect();
+
+        Assert.Equal((short)ErrorCode.RequestTimedOut, client.Produce(SickCluster.Topic, partition, Batches.Of("a"), acks: 1).ErrorCode);
+    }
+
+    [Fact]
+    [TakesEffect("sluice.demotion.hold.ms")]
+    public void A_broker_that_has_recovered_serves_again_and_rejoins_after_the_hold_down_time()
+    {
+        var cluster = new SickCluster();
+        Assert.Equal(ErrorCode.None, cluster.Sick.Connect().AlterBrokers(("sluice.demotion.hold.ms", "10000")));
+        cluster.Cut(cluster.Sick, cluster.Others);
+        cluster.WaitUntilSickNodeHasNoRoles(DemotedWithinMs);
+
+        cluster.Repair();
+        cluster.RunFor(9_000);
+        Assert.Null(cluster.Sick.Node!.Telemetry.NotReadyReason);
+        Assert.Equal([$"node-demoted {cluster.Sick.Id}"], SickCluster.AskForFindings(cluster.Others[0]));
+        Assert.All(cluster.Partitions, partition => Assert.DoesNotContain(cluster.Sick.Id, partition.Isr));
+
+        cluster.WaitFor(() => cluster.Partitions.All(partition => partition.Isr.Length == 3), withinMs: 12_000);
+    }
+
+    [Fact]
+    public void One_end_of_a_cut_link_is_demoted_and_all_nodes_name_the_same()
+    {
+        var cluster = new SickCluster();
+        SteppedMember[] ends = [.. cluster.Nodes.Members.Where(member => member != cluster.Nodes.Leader)];
+
+        cluster.Cut(ends[0], ends[1]);
+        cluster.RunFor(DemotedWithinMs + 1_000);
+
+        int demoted = Assert.Single(cluster.Demoted);
+        Assert.All(cluster.Nodes.Members, member => Assert.Equal([$"link-broken {demoted}"], SickCluster.AskForFindings(member)));
+        SteppedMember leader = cluster.Nodes.Members[cluster.Partitions.First().Leader - 1];
+        Assert.Equal(ErrorCode.None, cluster.Produce(leader, partition: 0, acks: -1));
+    }
+
+    [Fact]
+    public void The_clients_of_a_processor_loop_that_hangs_are_disconnected()
+    {
+        var cluster = new SickCluster();
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+
+        cluster.Sick.Process!.Held = lane => lane.StartsWith("processor", StringComparison.Ordinal);
+
+        Assert.Null(cluster.Produce(cluster.Sick, partition, acks: -1));
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 100);
+        Assert.Equal([$"node-stalled {cluster.Sick.Id}"], SickCluster.AskForFindings(cluster.Others[0]));
+    }
+
+    [Fact]
+    public void A_broker_whose_metadata_lane_hangs_serves_until_it_is_demoted_and_then_sends_its_clients_away()
+    {
+        var cluster = new SickCluster();
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+        cluster.Sick.Process!.Held = lane => lane == "metadata";
+
+        cluster.RunFor(7_000);
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition, acks: 1));
+
+        cluster.WaitUntilSickNodeHasNoRoles(DemotedWithinMs);
+        Assert.Equal([cluster.Sick.Id], cluster.Demoted);
+        Assert.Null(cluster.Produce(cluster.Sick, partition, acks: 1));
+    }
+
+    [Fact]
+    public void A_sick_active_controller_demotes_its_broker_and_resigns()
+    {
+        var cluster = new SickCluster();
+        cluster.Sick = cluster.Nodes.Leader!;
+
+        cluster.Sick.Process!.Held = lane => lane.StartsWith("processor", StringComparison.Ordinal);
+
+        cluster.WaitUntilSickNodeHasNoRoles(DemotedWithinMs);
+        cluster.WaitFor(() => cluster.Nodes.Leader is { } leader && leader != cluster.Sick, withinMs: 2_000);
+    }
+
+    [Fact]
+    public void A_silent_active_controller_is_replaced_and_demoted_within_seconds()
+    {
+        var cluster = new SickCluster();
+        cluster.Sick = cluster.Nodes.Leader!;
+
+        cluster.Cut(cluster.Sick, cluster.Others);
+
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 6_000);
+        Assert.All(cluster.Others, member => Assert.Null(member.Node!.Telemetry.NotReadyReason));
+    }
+
+    [Fact]
+    public void Brokers_that_have_only_lost_their_quorum_go_on_serving()
+    {
+        var cluster = new SickCluster(4, id => id == 4 ? ProcessRoles.Controller : ProcessRoles.Broker);
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+
+        cluster.Nodes.Members[3].Process!.IsPaused = true;
+        cluster.RunFor(30_000);
+
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition, acks: 1));
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition, acks: -1));
+        Assert.Equal(["node-silent 4"], SickCluster.AskForFindings(cluster.Sick));
+    }
+
+    [Fact]
+    public void The_last_node_goes_on_serving_if_the_processes_of_the_others_have_ended()
+    {
+        var cluster = new SickCluster();
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+
+        foreach (SteppedMember other in cluster.Others) other.Kill();
+        cluster.RunFor(30_000);
+
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition, acks: 1));
+    }
+
+    [Fact]
+    public void A_pause_of_all_nodes_demotes_nobody()
+    {
+        var cluster = new SickCluster();
+
+        cluster.Nodes.Time.AdvanceMs(20_000);
+        cluster.RunFor(20_000);
+
+        Assert.DoesNotContain(cluster.Nodes.Log.Lines, line => line.Contains("Health:", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [TakesEffect("sluice.demotion.enable")]
+    public void With_the_off_switch_a_sick_node_is_named_and_keeps_its_roles()
+    {
+        var cluster = new SickCluster();
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+        Assert.Equal(ErrorCode.None, cluster.Sick.Connect().AlterBrokers(("sluice.demotion.enable", "false")));
+        cluster.RunFor(1_000);
+
+        cluster.Cut(cluster.Sick, cluster.Others);
+        cluster.RunFor(6_000);
+
+        Assert.Empty(cluster.Demoted);
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition, acks: 1));
+        Assert.Equal([$"node-silent {cluster.Sick.Id}"], SickCluster.AskForFindings(cluster.Others[0]));
+    }
+
+    [Fact]
+    [TakesEffect("sluice.drained.brokers")]
+    public void A_drained_broker_has_no_roles_until_it_is_undrained()
+    {
+        var cluster = new SickCluster();
+
+        Assert.Equal(ErrorCode.None, cluster.Sick.Connect().AlterBrokers((DemotedBrokers.DrainedSetting, $"{cluster.Sick.Id}")));
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 1_000);
+        cluster.RunFor(60_000);
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 0);
+
+        Assert.Equal(ErrorCode.None, cluster.Sick.Connect().AlterBrokers((DemotedBrokers.DrainedSetting, null)));
+        cluster.WaitFor(() => cluster.Partitions.All(partition => partition.Isr.Length == 3), withinMs: 5_000);
+    }
+
+    [Fact]
+    [TakesEffect("sluice.demotion.brokers")]
+    public void Deleting_the_setting_ends_the_hold_down_time_at_once()
+    {
+        var cluster = new SickCluster();
+        cluster.Cut(cluster.Sick, cluster.Others);
+        cluster.WaitUntilSickNodeHasNoRoles(DemotedWithinMs);
+        cluster.Repair();
+        cluster.RunFor(12_000);
+
+        Assert.Equal(ErrorCode.None, cluster.Others[0].Connect().AlterBrokers((DemotedBrokers.SickSetting, null)));
+
+        cluster.WaitFor(() => cluster.Partitions.All(partition => partition.Isr.Length == 3), withinMs: 5_000);
+    }
+
+    [Fact]
+    public void A_clock_that_is_ahead_of_the_majority_expires_no_records_and_no_offsets()
+    {
+        var cluster = new SickCluster(settings:
+        [
+            ("log.retention.check.interval.ms", "200"), ("offsets.retention.check.interval.ms", "200"), ("sluice.demotion.enable", "false"),
+        ]);
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition, acks: -1));
+        cluster.Sick.Connect().FindCoordinator("g");
+        cluster.RunFor(2_000);
+        SteppedClient client = cluster.Sick.Connect();
+        string group = Enumerable.Range(0, 20).Select(number => $"g{number}")
+            .First(name => client.CommitOffset(name, SickCluster.Topic, partition, offset: 1) == ErrorCode.None);
+
+        cluster.Sick.Process!.SetWallClock(TimeSpan.FromDays(30), rate: 1);
+        cluster.RunFor(15_000);
+
+        Assert.Single(client.ReadAll(SickCluster.Topic, partition));
+        Assert.Equal((ErrorCode.None, 1), client.FetchOffset(group, SickCluster.Topic, partition));
+        Assert.Equal([$"clock-wrong {cluster.Sick.Id}"], SickCluster.AskForFindings(cluster.Others[0]));
+    }
+
+    [Fact]
+    public void A_new_broker_gets_no_replicas_until_its_peers_reach_it()
+    {
+        var nodes = new SteppedCluster(4, seed: 1, rolesOf: id => id == 4 ? ProcessRoles.Broker : ClusterFixture.Combined);
+        foreach (SteppedMember member in nodes.Members.Take(3)) member.Start();
+        ClusterFixture.WaitForBrokers(nodes);
+        SteppedClient client = nodes.Members[0].Connect();
+        client.CreateTopic("old", partitions: 3, replicas: 3);
+        nodes.Scheduler.RunFor(2_000);
+        SteppedMember newcomer = nodes.Members[3];
+
+        newcomer.Configure(("advertised.listeners", "PLAINTEXT://node-4:9999"));
+        newcomer.Start();
+        ClusterFixture.WaitForBrokers(nodes);
+        client.CreateTopic("while-closed", partitions: 8, replicas: 3);
+
+        Assert.Equal(0, nodes.Leader!.Metadata!.Image.Topics.CountReplicas(4));
+        Assert.Equal(["node-not-admitted 4"], SickCluster.AskForFindings(nodes.Members[0]));
+
+        newcomer.Kill();
+        newcomer.Configure();
+        newcomer.Start();
+        ClusterFixture.WaitForBrokers(nodes);
+        client.CreateTopic("when-open", partitions: 8, replicas: 3);
+
+        Assert.NotEqual(0, nodes.Leader.Metadata.Image.Topics.CountReplicas(4));
+    }
+}
