@@ -15,7 +15,6 @@ internal static class Admission
         NodeVitals[] witnesses = [.. survey.Vitals.Values.Where(peer => peer.NodeId != broker.Id && survey.IsActiveBroker(peer.NodeId))];
         if (witnesses.Length == 0 || !survey.DoAllBrokersReport) return true;
 
-        // A broker's epoch is the offset of its registration.
         bool isKnown = Array.Exists(witnesses, witness => witness.MetadataOffset >= broker.Epoch);
         return isKnown && !FindUnreached(survey, broker.Id).Any();
     }

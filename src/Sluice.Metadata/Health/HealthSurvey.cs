@@ -29,10 +29,14 @@ internal sealed record HealthSurvey
     /// <summary>Returns true if some node reaches all its peers on this listener. Otherwise the listener may be behind NAT.</summary>
     public bool IsReachableElsewhere(string listener) => Vitals.Values.Any(vitals => vitals.ReachedListeners.Contains(listener));
 
-    /// <summary>Returns the reported links of one kind, each with the node that probes it.</summary>
+    /// <summary>
+    /// Returns the reported links of one kind, each with the node that probes it. A broker's epoch is the offset of its registration, so a
+    /// prober with a lower offset speaks of the broker's previous process.
+    /// </summary>
     public IEnumerable<(int From, NodeVitalsLink Link)> LinksOf(LinkKind kind) =>
         from vitals in Vitals.Values
         from link in vitals.Links
         where link.Kind == (sbyte)kind
+        where kind == LinkKind.Controller || vitals.MetadataOffset >= Image.Cluster.Broker(link.NodeId)?.Epoch
         select (vitals.NodeId, link);
 }

@@ -42,6 +42,8 @@ public sealed class HealthVerdictTests
         ["the active controller is spared"] = (survey => survey.Silent(2, 1), "2 LinkBroken", 2),
         ["a broker that has just started is slow to respond"] = (
             survey => survey.Link(1, 2, LinkKind.Broker, link => (link.SilentMs, link.HasAnswered) = (5_000, false)), "", null),
+        ["a prober has not heard of a restart yet"] = (
+            survey => survey.Silent(1, 2).With(1, vitals => vitals.MetadataOffset = 0), "", null),
         ["a node loses packets"] = (survey => survey.Lossy(2, 1, 50).Lossy(2, 3, 20), "2 LinkLossy", 2),
         ["a node is late because it is busy"] = (
             survey => survey.Lossy(2, 1, 50).Lossy(2, 3, 50).With(2, vitals => vitals.BusyPercent = 50), "", null),

@@ -14,7 +14,8 @@ internal sealed class SickCluster
 
     public SickCluster(int size = 3, Func<int, ProcessRoles>? rolesOf = null, params (string Name, string Value)[] settings)
     {
-        Nodes = ClusterFixture.Run(size, rolesOf ?? (static _ => ClusterFixture.Combined), settings: [("min.insync.replicas", "2"), .. settings]);
+        Nodes = ClusterFixture.Run(
+            size, rolesOf ?? (static _ => ClusterFixture.Combined), settings: [("min.insync.replicas", "2"), .. settings]);
         Nodes.Members[0].Connect().CreateTopic(Topic, partitions: 3, replicas: 3);
         RunFor(2_000);
         Sick = Nodes.Members.First(member => member.IsBroker && member != Nodes.Leader);

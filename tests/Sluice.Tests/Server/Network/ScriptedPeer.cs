@@ -14,30 +14,14 @@ internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highest
 {
     private const int HeaderLength = 12; // the size, the key, the version and the correlation id
 
-    private readonly byte[] _received = new byte[64 * 1024];
-    private IConnection? _connection;
-    private int _filled;
+    private readonly List<Caller> _callers = [];
+    private IConnection? _connection; // of the request that was read last
 
-    /// <summary>Takes the next request if it has arrived.</summary>
+    /// <summary>Takes the next request if it has arrived. The probes of other nodes have connections of their own.</summary>
     public (short Version, int CorrelationId)? TakeRequest()
     {
-        if (listener.Accept(out _) is { } accepted) (_connection, _filled) = (accepted, 0);
-        if (_connection is null) return null;
-        IoResult result = _connection.Receive(_received.AsSpan(_filled));
-        if (result.Status == IoStatus.Done) _filled += result.Bytes;
-        while (_filled >= HeaderLength)
-        {
-            int length = sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(_received);
-            if (_filled < length) return null;
-            var requested = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(_received.AsSpan(4));
-            short version = BinaryPrimitives.ReadInt16BigEndian(_received.AsSpan(6));
-            int correlationId = BinaryPrimitives.ReadInt32BigEndian(_received.AsSpan(8));
-            _received.AsSpan(length, _filled - length).CopyTo(_received);
-            _filled -= length;
-            if (requested == key || others.Contains(requested)) return (version, correlationId);
-            TellVersions(correlationId);
-        }
-        return null;
+        if (listener.Accept(out _) is { } accepted) _callers.Insert(0, new Caller(accepted));
+        return _callers.Select(TakeRequest).FirstOrDefault(request => request is not null);
     }
 
     /// <summary>Sends a response with any bytes after the correlation id.</summary>
@@ -50,6 +34,27 @@ internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highest
         _connection!.Send(frame, more: false);
     }
 
+    private (short Version, int CorrelationId)? TakeRequest(Caller caller)
+    {
+        byte[] received = caller.Received;
+        IoResult result = caller.Connection.Receive(received.AsSpan(caller.Filled));
+        if (result.Status == IoStatus.Done) caller.Filled += result.Bytes;
+        while (caller.Filled >= HeaderLength)
+        {
+            int length = sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(received);
+            if (caller.Filled < length) return null;
+            var requested = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(received.AsSpan(4));
+            short version = BinaryPrimitives.ReadInt16BigEndian(received.AsSpan(6));
+            int correlationId = BinaryPrimitives.ReadInt32BigEndian(received.AsSpan(8));
+            received.AsSpan(length, caller.Filled - length).CopyTo(received);
+            caller.Filled -= length;
+            _connection = caller.Connection;
+            if (requested == key || others.Contains(requested)) return (version, correlationId);
+            TellVersions(correlationId);
+        }
+        return null;
+    }
+
     private void TellVersions(int correlationId)
     {
         var writer = new WireWriter();
@@ -57,5 +62,12 @@ internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highest
         foreach (ApiKey one in others.Prepend(key)) response.ApiKeys.Add(new() { ApiKey = (short)one, MaxVersion = highestVersion });
         response.Write(writer, 0);
         Respond(correlationId, writer.Written);
+    }
+
+    private sealed record Caller(IConnection Connection)
+    {
+        public byte[] Received { get; } = new byte[64 * 1024];
+
+        public int Filled { get; set; }
     }
 }
