@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
-# usage: make.sh PROGRAM FOLDER [PORT]
-# Lets a released program store data, and print what it holds. README.md says more. It needs faketime, and four free ports.
+# usage: make.sh CHECKOUT FOLDER [PORT]
+# Lets a release store data, and print what it holds. CHECKOUT is the release's commit, after dotnet build. README.md says more.
+# It needs faketime, OpenSSL 3, and four free ports.
 set -euo pipefail
-program=$(realpath "$1")
+sources=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
+program=$(realpath "$1/src/Sluice.Cli/bin/Debug/net10.0/sluice")
+libraries=$(realpath "$1/tests/Sluice.ApplicationTests/bin/Debug/net10.0")
 out=$(realpath "$2")
 port=${3:-9092}
 work=$(mktemp -d)
@@ -33,6 +36,21 @@ up() {
 }
 stop() { kill "${nodes[@]}"; wait "${nodes[@]}"; nodes=(); }
 pack() { tar --sort=name --owner 0 --group 0 --numeric-owner -c "${@:2}" | gzip -9n >"$out/$1.tar.gz"; }
+
+# Compiles NAME.cs.txt with the released packages, and runs it. The folder of their tests has all that they depend on.
+application() {
+  local dotnet_root file references=()
+  dotnet_root=$(dirname "$(realpath "$(command -v dotnet)")")
+  local compilers=("$dotnet_root"/sdk/10.*/Roslyn/bincore/csc.dll)
+  [[ -d libraries ]] || cp -R "$libraries" libraries
+  for file in "$dotnet_root"/packs/Microsoft.{NETCore,AspNetCore}.App.Ref/10.*/ref/net10.0/*.dll \
+    libraries/{Sluice.{Client,Hosting,Outbox,Protocol,Protocol.Messages,Testing},Microsoft.Data.Sqlite}.dll; do
+    references+=("-r:$file")
+  done
+  dotnet "${compilers[-1]}" -nologo "-out:libraries/$1.dll" "${references[@]}" "$sources/$1.cs.txt"
+  "${past[@]}" dotnet exec --runtimeconfig libraries/Sluice.ApplicationTests.runtimeconfig.json \
+    --depsfile libraries/Sluice.ApplicationTests.deps.json "libraries/$1.dll" "${@:2}"
+}
 
 # Prints a command and its output. BROKER stands for the address.
 show() { echo "\$ $*"; sluice "${@/#BROKER/$broker}"; }
@@ -85,6 +103,7 @@ up mirror $((port + 2))
 sluice mirror --from "$source" --to "$broker" --until-caught-up --interval 200ms
 show_cluster >"$out/mirror.txt"
 stop
+for name in data backup mirror; do pack $name $name; done
 
 mkdir store
 up tiered "$port" remote.log.storage.system.enable=true "sluice.remote.storage.url=file://$work/store" \
@@ -97,11 +116,75 @@ sluice produce archive -K : -z zstd -H from:shop c:milk
 until_true prints archive:0:3 "${local_start[@]}"
 { show_records archive; show "${local_start[@]/#$broker/BROKER}"; } >"$out/tiered.txt"
 stop
+pack tiered tiered store
 
+up features "$port" share.coordinator.state.topic.num.partitions=1 metadata.log.max.record.bytes.between.snapshots=1024
+sluice topic create ledger -p 1 -c retention.ms=-1 -c segment.ms=1000
+for entry in first second third; do sluice produce ledger $entry; sleep 2; done
+
+order='{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}'
+sluice schema register orders-value - --type avro <<<"$order]}"
+sluice schema register orders-value - --type avro <<<"$order"',{"name":"note","type":"string","default":"커피"}]}'
+sluice schema compatibility orders-value --set FULL
+sluice schema register money - --type protobuf <<<'syntax = "proto3"; message Money { int64 cents = 1; }'
+sluice schema register bills-value - --type protobuf -r money.proto=money@1 \
+  <<<'syntax = "proto3"; import "money.proto"; message Bill { Money sum = 1; }'
+sluice schema register drafts-value - --type json <<<'{"type":"object"}'
+sluice schema delete drafts-value --yes
+
+# A share group and a listener each give two records up. The first of each is replayed, into another topic.
+for topic in mails invoices again; do sluice topic create $topic -p 1 -c retention.ms=-1; done
+sluice config set --group mailers share.auto.offset.reset=earliest
+sluice dlt enable mailers
+sluice produce mails -K : -H from:shop ann:hello bob:bye
+sluice kafka-console-share-consumer --bootstrap-server "$broker" --topic mails --group mailers --reject --max-messages 2
+sluice produce invoices -K : -H from:shop ann:10 bob:20
+application listener "$broker"
+for topic in dlq.mailers invoices.bank.DLT; do
+  until_true prints $'0\n1' consume $topic -f %o
+  sluice config set --topic $topic retention.ms=-1
+  sluice dlt replay $topic -n 1 --to again --yes
+done
+{
+  show_records ledger
+  show schema list -o name
+  show schema list --deleted -o name
+  for schema in orders-value@1 orders-value@2 bills-value; do show schema show $schema; done
+  show schema compatibility orders-value
+  for topic in dlq.mailers invoices.bank.DLT again; do show_records $topic; done
+} >"$out/features.txt"
+stop
+pack features features
+
+application outbox
+mv outbox-ids.txt "$out"
+pack outbox shop.db
+
+# The certificates are signed again with the same keys and names, for a thousand years. So they can't expire under the tests.
 unset SLUICE_BOOTSTRAP_SERVER
+XDG_CONFIG_HOME=$work/other sluice cluster init "127.0.0.1:$port" --dir cluster-new --override sluice.http.listeners=
+(
+  cd cluster-new
+  authority=$("${past[@]}" openssl x509 -in ca.pem -key ca-key.pem -days 365000)
+  echo "$authority" | tee ca.pem >node-1/ca.pem
+  key=$(openssl pkey -in node-1/node.pem)
+  certificate=$(openssl x509 -in node-1/node.pem -key node-1/node.pem -x509toreq -copy_extensions copyall \
+    | "${past[@]}" openssl x509 -req -copy_extensions copyall -CA ca.pem -CAkey ca-key.pem -days 364000)
+  printf '%s\n' "$key" "$certificate" >node-1/node.pem
+  one_line=${authority//$'\n'/ }
+  sed -i "s|^\(ssl.truststore.certificates=\).*|\1$one_line|" admin.properties
+)
+cp -a cluster-new cluster-used
+"${past[@]}" "$program" server cluster-used/node-1 --new-cluster >cluster.log 2>&1 &
+nodes+=($!)
+until_true grep -q ' ready in ' cluster.log
+sluice topic create secrets -p 1 -c retention.ms=-1 --command-config cluster-used/admin.properties
+sluice produce secrets old --command-config cluster-used/admin.properties
+stop
+pack cluster cluster-new cluster-used
+
 sluice context create test -b localhost:19092
 sluice context create prod -b one.example:9093,two.example:9093 --use -X security.protocol=SASL_SSL -X sasl.mechanism=PLAIN \
   -X sasl.username=앨리스 -X 'sasl.password= a\b=c#'
 
-for name in data backup mirror config; do pack $name $name; done
-pack tiered tiered store
+pack config config

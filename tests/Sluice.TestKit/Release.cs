@@ -4,23 +4,64 @@ using Xunit;
 
 namespace Sluice.TestKit;
 
-/// <summary>What release 0.2.0 has stored and offered. tests/Released/README.md says how the files were made.</summary>
-public static class Release
+/// <summary>What a release has stored and offered. tests/Released/README.md says how the files were made.</summary>
+public sealed class Release(string version)
 {
-    public static string[] ReadLines(string name) => File.ReadAllLines(PathOf($"{name}.txt"));
+    /// <summary>Each folder of tests/Released, the oldest first.</summary>
+    public static IReadOnlyList<Release> All { get; } =
+    [
+        .. Directory.GetDirectories(Repository.PathOf("tests/Released"))
+            .Select(static folder => new Release(Path.GetFileName(folder)))
+            .OrderBy(static release => System.Version.Parse(release.Version)),
+    ];
 
-    public static void Unpack(string name, string folder)
+    public string Version => version;
+
+    /// <summary>Returns the versions that have an archive, as the rows of a theory. Older releases lack some kinds of data.</summary>
+    public static IEnumerable<object[]> With(string archive) =>
+        All.Where(release => File.Exists(release.PathOf($"{archive}.tar.gz"))).Select(static release => new object[] { release.Version });
+
+    /// <summary>Fails if a line in the list of any release is not among those of today.</summary>
+    /// <param name="list">The name of the list.</param>
+    /// <param name="today">Its lines as they would be written today.</param>
+    /// <param name="split">Splits a line into promises that are kept one by one, so that the line may grow.</param>
+    public static void AssertNoneIsGone(string list, IEnumerable<string> today, Func<string, IEnumerable<string>>? split = null)
     {
-        using var archive = new GZipStream(File.OpenRead(PathOf($"{name}.tar.gz")), CompressionMode.Decompress);
+        string[] lines = [.. today.Distinct().Order(StringComparer.Ordinal)];
+        if (Environment.GetEnvironmentVariable("SLUICE_WRITE_RELEASE") is { Length: > 0 } written) new Release(written).Add(list, lines);
+        split ??= static line => [line];
+        HashSet<string> kept = [.. lines.SelectMany(split)];
+        foreach (Release release in All)
+        {
+            string[] gone = [.. release.ReadLines(list).SelectMany(split).Where(promise => !kept.Contains(promise))];
+            Assert.True(
+                gone.Length == 0,
+                $"Release {release.Version} has these {list}, and they are gone. Put them back:\n{string.Join('\n', gone)}");
+        }
+    }
+
+    /// <summary>Reads NAME.txt, or NAME.txt.gz.</summary>
+    public string[] ReadLines(string name)
+    {
+        if (File.Exists(PathOf($"{name}.txt"))) return File.ReadAllLines(PathOf($"{name}.txt"));
+        using var text = new StreamReader(OpenCompressed($"{name}.txt.gz"));
+        return text.ReadToEnd().TrimEnd('\n').Split('\n');
+    }
+
+    public void Unpack(string name, string folder)
+    {
+        using GZipStream archive = OpenCompressed($"{name}.tar.gz");
         TarFile.ExtractToDirectory(archive, folder, overwriteFiles: false);
     }
 
-    /// <summary>Fails if a line of a list is not among those of today.</summary>
-    public static void AssertNoneIsGone(string list, IEnumerable<string> today)
+    /// <summary>Never replaces a list, because that would forget what was promised.</summary>
+    private void Add(string list, string[] lines)
     {
-        string[] gone = [.. ReadLines(list).Except(today)];
-        Assert.True(gone.Length == 0, $"Release 0.2.0 has these {list}, and they are gone. Put them back:\n{string.Join('\n', gone)}");
+        string path = PathOf($"{list}.txt");
+        if (!File.Exists(path) && !File.Exists($"{path}.gz")) File.WriteAllText(path, string.Join('\n', lines) + "\n");
     }
 
-    private static string PathOf(string file) => Repository.PathOf($"tests/Released/0.2.0/{file}");
+    private GZipStream OpenCompressed(string file) => new(File.OpenRead(PathOf(file)), CompressionMode.Decompress);
+
+    private string PathOf(string file) => Repository.PathOf($"tests/Released/{version}/{file}");
 }

@@ -12,11 +12,13 @@ public sealed class ReleasedTablesTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("sluice-outbox-");
 
-    [Fact]
-    public async Task Waiting_events_are_published_as_they_were_added_and_the_inbox_remembers()
+    [Theory]
+    [MemberData(nameof(Release.With), "outbox", MemberType = typeof(Release))]
+    public async Task Waiting_events_are_published_as_they_were_added_and_the_inbox_remembers(string version)
     {
-        Release.Unpack("outbox", _folder.FullName);
-        string[] ids = Release.ReadLines("outbox-ids");
+        var release = new Release(version);
+        release.Unpack("outbox", _folder.FullName);
+        string[] ids = release.ReadLines("outbox-ids");
         await using Shop shop = await Shop.OpenAsync(options =>
             options.UseSqlite(SqliteFactory.Instance.CreateDataSource($"Data Source={_folder}/shop.db;Pooling=false;Default Timeout=600")));
         IHost host = await shop.StartAsync(options =>

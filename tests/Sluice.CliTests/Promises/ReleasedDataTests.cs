@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Sluice.Cli.Commands.Contexts;
 using Xunit;
 
@@ -5,65 +7,72 @@ namespace Sluice.CliTests.Promises;
 
 /// <summary>What a release has stored still opens, and commands print about it what they printed in that release.</summary>
 [Trait("Category", "Slow")]
-public sealed class ReleasedDataTests : IDisposable
+public sealed partial class ReleasedDataTests : IDisposable
 {
     /// <summary>The topics keep their records for ever. This does the same for the offsets of groups.</summary>
     private const string KeepOffsets = "offsets.retention.minutes=2147483647";
 
     private readonly TemporaryDirectory _folder = new();
 
-    [Fact]
-    public void A_data_directory_has_its_records_transactions_offsets_settings_and_users()
+    [Theory]
+    [MemberData(nameof(Release.With), "data", MemberType = typeof(Release))]
+    public void A_data_directory_has_its_records_transactions_offsets_settings_and_users(string version)
     {
-        using NodeProcess node = Up("data");
+        using NodeProcess node = Up(version, "data");
 
-        Compare("data", node);
+        Compare(version, "data", node);
         Run(node, "produce orders -p 0 new");
         Assert.Equal("15 new\n", Run(node, "consume orders -p 0 --from 15 -f '%o %v'"));
     }
 
-    [Fact]
-    public void A_backup_is_restored_with_all_that_its_cluster_had()
+    [Theory]
+    [MemberData(nameof(Release.With), "backup", MemberType = typeof(Release))]
+    public void A_backup_is_restored_with_all_that_its_cluster_had(string version)
     {
-        Release.Unpack("backup", _folder.Path);
+        new Release(version).Unpack("backup", _folder.Path);
         string settings = ServerProperties.Write(_folder, KeepOffsets, $"log.dirs={_folder["data"].Replace('\\', '/')}");
         Succeed("backup", "verify", _folder["backup"]);
         Succeed("backup", "restore", _folder["backup"], settings, "--standalone");
         using var node = NodeProcess.Serve("server", settings);
 
-        Compare("data", node);
+        Compare(version, "data", node);
     }
 
-    [Fact]
-    public void Records_that_are_only_in_a_tiered_store_are_read()
+    [Theory]
+    [MemberData(nameof(Release.With), "tiered", MemberType = typeof(Release))]
+    public void Records_that_are_only_in_a_tiered_store_are_read(string version)
     {
         using NodeProcess node = Up(
-            "tiered", "remote.log.storage.system.enable=true", $"sluice.remote.storage.url={new Uri(_folder["store"]).AbsoluteUri}");
+            version, "tiered", "remote.log.storage.system.enable=true",
+            $"sluice.remote.storage.url={new Uri(_folder["store"]).AbsoluteUri}");
 
-        Compare("tiered", node);
+        Compare(version, "tiered", node);
     }
 
     /// <summary>Without its notes, a mirror would refuse a target that has records.</summary>
-    [Fact]
-    public void A_mirror_goes_on_where_its_notes_say()
+    [Theory]
+    [MemberData(nameof(Release.With), "mirror", MemberType = typeof(Release))]
+    public void A_mirror_goes_on_where_its_notes_say(string version)
     {
-        using NodeProcess source = Up("data");
-        using NodeProcess target = Up("mirror");
-        Compare("mirror", target);
+        using NodeProcess source = Up(version, "data");
+        using NodeProcess target = Up(version, "mirror");
+        Compare(version, "mirror", target);
         Run(source, "produce payments new");
         Run(source, "group reset billing -t orders -p 0 --to 7 --yes");
 
         Succeed("mirror", "--from", source.Bootstrap, "--to", target.Bootstrap, "--until-caught-up", "--interval", "20ms");
 
-        Assert.Equal("2 0\n3 1\n4 2\n6 new\n", Run(target, "consume payments -f '%o %v'"));
+        Assert.Equal("0\n1\n2\nnew\n", Run(target, "consume payments -f %v"));
+        Assert.Equal(Run(source, "consume payments --read-committed -f %o"), Run(target, "consume payments -f %o"));
         foreach (string command in (string[])["consume orders -p 0 --json", "consume prices --json", "group lag billing -o csv"])
             Assert.Equal(Run(source, command), Run(target, command));
     }
 
-    [Fact]
-    public void Contexts_have_their_settings_and_one_is_current()
+    [Theory]
+    [MemberData(nameof(Release.With), "config", MemberType = typeof(Release))]
+    public void Contexts_have_their_settings_and_one_is_current(string version)
     {
-        Release.Unpack("config", _folder.Path);
+        new Release(version).Unpack("config", _folder.Path);
         var contexts = new ContextStore(name => name == "XDG_CONFIG_HOME" ? _folder["config"] : null);
 
         Assert.Equal("prod", contexts.FindCurrent());
@@ -76,19 +85,108 @@ public sealed class ReleasedDataTests : IDisposable
                 .Order(StringComparer.Ordinal));
     }
 
+    [Theory]
+    [MemberData(nameof(Release.With), "features", MemberType = typeof(Release))]
+    public void Schemas_keep_their_ids_and_rules(string version)
+    {
+        using NodeProcess node = Up(version, "features");
+        Compare(version, "features", node);
+        File.WriteAllText(_folder["order.avsc"], """{"type":"record","name":"Order","fields":[]}""");
+        File.WriteAllText(_folder["name.avsc"], "\"string\"");
+
+        // The default level would allow that a field is removed. The stored one does not.
+        string[] register = ["schema", "register", "-b", node.Bootstrap, "-o", "json"];
+        Assert.NotEqual(0, new RunningCommand([.. register, "orders-value", _folder["order.avsc"]]).Wait().ExitCode);
+        Assert.Matches("\"id\": ?6\\b", Succeed([.. register, "names-value", _folder["name.avsc"]]));
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.With), "features", MemberType = typeof(Release))]
+    public void A_replay_of_dead_letters_goes_on_after_those_that_were_replayed(string version)
+    {
+        using NodeProcess node = Up(version, "features");
+
+        Run(node, "dlt replay dlq.mailers --yes");
+        Run(node, "dlt replay invoices.bank.DLT --yes");
+
+        Assert.Equal("ann hello\nbob bye\nbob bye\n", Run(node, "consume mails -f '%k %v'"));
+        Assert.Equal("ann 10\nbob 20\nbob 20\n", Run(node, "consume invoices -f '%k %v'"));
+    }
+
+    /// <summary>If the inventory did not count any more, the gap would pass for retention or compaction.</summary>
+    [Theory]
+    [MemberData(nameof(Release.With), "features", MemberType = typeof(Release))]
+    public void An_inventory_shows_that_a_segment_was_deleted(string version)
+    {
+        new Release(version).Unpack("features", _folder.Path);
+        foreach (string file in Directory.GetFiles(_folder["features/ledger-0"], "00000000000000000001.*")) File.Delete(file);
+
+        using NodeProcess node = Start("features");
+
+        Assert.True(node.Says("Found damage"), $"{node}");
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.With), "cluster", MemberType = typeof(Release))]
+    public void A_folder_of_cluster_init_founds_its_cluster(string version)
+    {
+        string cluster = UnpackCluster(version, "cluster-new");
+
+        using var node = NodeProcess.Serve("server", $"{cluster}/node-1", "--new-cluster");
+
+        Succeed("topic", "create", "secrets", "--command-config", $"{cluster}/admin.properties");
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.With), "cluster", MemberType = typeof(Release))]
+    public void A_cluster_from_cluster_init_gets_new_certificates_and_nodes(string version)
+    {
+        string cluster = UnpackCluster(version, "cluster-used");
+        Succeed("cluster", "renew", "--dir", cluster);
+
+        using var node = NodeProcess.Serve("server", $"{cluster}/node-1");
+
+        string[] login = ["--command-config", $"{cluster}/admin.properties"];
+        Assert.Equal("old\n", Succeed(["consume", "secrets", "-f", "%v", .. login]));
+        Succeed(["cluster", "add", $"127.0.0.1:{ServerProperties.FreePort()}", "--dir", cluster, .. login]);
+        Assert.True(File.Exists($"{cluster}/node-2/server.properties"));
+    }
+
     public void Dispose() => _folder.Dispose();
 
-    private NodeProcess Up(string name, params string[] settings)
+    private NodeProcess Up(string version, string name, params string[] settings)
     {
-        Release.Unpack(name, _folder.Path);
+        new Release(version).Unpack(name, _folder.Path);
+        return Start(name, settings);
+    }
+
+    private NodeProcess Start(string name, params string[] settings)
+    {
         string[] all = [KeepOffsets, "sluice.console.listeners=", "sluice.http.listeners=", "log.initial.task.delay.ms=0", .. settings];
         return NodeProcess.Up(_folder[name], [.. all.SelectMany(static setting => (string[])["--override", setting])]);
     }
 
-    /// <summary>Runs the commands of a file, which begin with a dollar sign, and compares their output with the lines after them.</summary>
-    private static void Compare(string name, NodeProcess node)
+    /// <summary>Returns the path of a cluster's folder, in whose settings the three ports were replaced by free ones.</summary>
+    private string UnpackCluster(string version, string name)
     {
-        string[] stored = Release.ReadLines(name);
+        new Release(version).Unpack("cluster", _folder.Path);
+        int stored = int.Parse(Port().Match(File.ReadAllText(_folder[$"{name}/cluster.properties"])).Value, CultureInfo.InvariantCulture);
+        int shift = ServerProperties.FreePort() - stored;
+        foreach (string file in Directory.GetFiles(_folder[name], "*.properties", SearchOption.AllDirectories))
+        {
+            string text = File.ReadAllText(file);
+            File.WriteAllText(file, Port().Replace(text, port => $"{int.Parse(port.Value, CultureInfo.InvariantCulture) + shift}"));
+        }
+        return _folder[name];
+    }
+
+    [GeneratedRegex(@"(?<=127\.0\.0\.1\\?:)\d+")]
+    private static partial Regex Port();
+
+    /// <summary>Runs the commands of a file, which begin with a dollar sign, and compares their output with the lines after them.</summary>
+    private static void Compare(string version, string name, NodeProcess node)
+    {
+        string[] stored = new Release(version).ReadLines(name);
         IEnumerable<string> today =
             from line in stored
             where line.StartsWith("$ ", StringComparison.Ordinal)

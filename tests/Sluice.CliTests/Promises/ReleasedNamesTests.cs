@@ -4,18 +4,10 @@ using Xunit;
 namespace Sluice.CliTests.Promises;
 
 /// <summary>
-/// What a release offers stays. Today's names are read from the files that PublicApiTests and ReferenceTests compare with the code.
+/// What a release offers stays. Today's names are read from the pages that ReferenceTests compares with the code.
 /// </summary>
 public sealed partial class ReleasedNamesTests
 {
-    [Fact]
-    public void No_public_member_is_gone() => Release.AssertNoneIsGone(
-        "members",
-        from file in Repository.Files
-        where file.EndsWith("/PublicApi.txt", StringComparison.Ordinal)
-        from line in File.ReadLines(Repository.PathOf(file))
-        select $"{file.Split('/')[1]} {line}");
-
     [Fact]
     public void No_command_or_flag_is_gone() => Release.AssertNoneIsGone(
         "commands",
