@@ -36,6 +36,26 @@ public sealed class ProtobufCompatibilityTests
             SchemaParser.Parse(SchemaLanguage.Protobuf, $"message A {{ {fields} }} message B {{}} enum E {{ X = 0; }}", []);
     }
 
+    /// <summary>Across these groups, a reader would skip the field or decode another number.</summary>
+    [Fact]
+    public void A_scalar_type_reads_exactly_the_types_with_the_same_encoding()
+    {
+        string[][] encodings =
+        [
+            ["int32", "int64", "uint32", "uint64", "bool", "E"], ["sint32", "sint64"], ["fixed32", "sfixed32"], ["fixed64", "sfixed64"],
+            ["string", "bytes"], ["float"], ["double"],
+        ];
+        string[] types = [.. encodings.SelectMany(static encoding => encoding)];
+
+        foreach (string[] encoding in encodings)
+        {
+            foreach (string reader in encoding)
+                Assert.Equal(encoding, types.Where(writer => With(reader).ReasonsNotToRead(With(writer)).Count == 0));
+        }
+
+        static ParsedSchema With(string type) => Protos.Parse($"{Protos.Proto3}message A {{ {type} a = 1; }} enum E {{ X = 0; }}");
+    }
+
     [Fact]
     public void Another_package_is_one_reason()
     {
