@@ -96,8 +96,19 @@ internal sealed class ReplicaLoader(
         foreach (TopicPartition moved in _logs.Keys) _missing.Remove(moved); // the checkpoints of its old directory may still contain it
         foreach ((TopicPartition partition, string path, LogDirectory directory) in _leftBehind) RemoveOld(partition, path, directory);
         foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNeeded(copy, directory);
+        foreach (LogDirectory directory in services.Directories) WarnOfDiscardedInventories(directory);
         foreach (LogDirectory directory in services.Directories) NoteOpened(directory);
         caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves)));
+    }
+
+    private void WarnOfDiscardedInventories(LogDirectory directory)
+    {
+        DiscardedInventories discarded = directory.DiscardedInventories;
+        if (discarded.Count == 0) return;
+        services.Log.InventoriesDiscarded(directory.Path, discarded.Count);
+        if (discarded.GoneSegments == 0) return;
+        string files = string.Join(", ", discarded.GoneFiles) + (discarded.GoneSegments > discarded.GoneFiles.Count ? " and more" : "");
+        services.Log.ListedSegmentsGone(directory.Path, discarded.GoneSegments, files);
     }
 
     private void NoteOpened(LogDirectory directory)

@@ -3,7 +3,7 @@ using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;
 
-/// <summary>What is logged about the replicas on this node: events 50 to 59, 74, 75, 79 and 523.</summary>
+/// <summary>What is logged about the replicas on this node: events 50 to 59, 74, 75, 79, 523, 751 and 752.</summary>
 internal static partial class ReplicaLogMessages
 {
     [LoggerMessage(50, LogLevel.Warning, "{Path} is ignored, because it is not the folder of a partition, or may not be read.")]
@@ -23,6 +23,18 @@ internal static partial class ReplicaLogMessages
 
     [LoggerMessage(53, LogLevel.Warning, "Partition {Partition} in {Directory}: {Loss}.")]
     public static partial void RecordsLost(this ILogger log, TopicPartition partition, string directory, RecoveryLoss loss);
+
+    [LoggerMessage(751, LogLevel.Warning,
+        "The segment inventories in {Directory} were discarded for {Count} of its partitions, so this start can't tell lost segments from "
+        + "deleted ones. That is expected after Apache Kafka or Sluice 0.2.0 has run here, and for folders from another directory. "
+        + "Otherwise, replication-offset-checkpoint.tmp was deleted. That file must stay.")]
+    public static partial void InventoriesDiscarded(this ILogger log, string directory, int count);
+
+    [LoggerMessage(752, LogLevel.Warning,
+        "Segments that the discarded inventories in {Directory} list are gone, {Count} in all: {Files}. Unless retention or compaction has "
+        + "removed them, consumers may miss their records without an error. Stop the node and restore the files, or delete the "
+        + "partition's folder if another replica has all records.")]
+    public static partial void ListedSegmentsGone(this ILogger log, string directory, long count, string files);
 
     [LoggerMessage(54, LogLevel.Warning,
         "The replica of {Partition} is offline, because the log directory that holds its records is missing, offline or incomplete. If "

@@ -33,6 +33,7 @@ internal sealed class InventoryFile
 
     private (long First, long End) _swapped;
     private long? _start;
+    private long _segmentsEnd; // the highest end of Segments, which a start needs for each segment
 
     public InventoryScope Scope { get; private init; } = InventoryScope.Whole;
 
@@ -67,12 +68,14 @@ internal sealed class InventoryFile
     /// <summary>True if the file looks whole, but was written in another directory or before another program has run.</summary>
     public bool IsOfOtherId => !HasIntactLines && !IsTorn && NeedlessLines > 1;
 
+    /// <summary>What a file of another id lists. No checksum confirms it, so it is only good for a warning.</summary>
+    public IEnumerable<ListedSegment> DiscardedSegments { get; private set; } = [];
+
     /// <summary>True if a line that is appended would be joined with a torn one.</summary>
     public bool IsTorn { get; private set; }
 
     /// <summary>Everything below this offset was flushed.</summary>
-    public long FlushedEnd =>
-        Math.Max(Closed?.Active.EndOffset ?? 0, Segments.Count == 0 ? 0 : Segments.Values.Max(static one => one.EndOffset));
+    public long FlushedEnd => Math.Max(Closed?.Active.EndOffset ?? 0, _segmentsEnd);
 
     public static InventoryFile Read(IDisk disk, string folder, IReadOnlyList<DiskEntry> listing, string id)
     {
@@ -92,6 +95,8 @@ internal sealed class InventoryFile
                 if (!isIntact) file.Epochs.OnLostLine();
                 if (!isIntact || !file.TryAdd(line[(SumDigits + 1)..])) file.NeedlessLines++;
             }
+
+            if (file.IsOfOtherId) file.DiscardedSegments = ReadUnverified(text, file.Scope);
         }
         catch (CheckpointFormatException)
         {
@@ -153,6 +158,18 @@ internal sealed class InventoryFile
         return sum;
     }
 
+    private static ListedSegment[] ReadUnverified(ReadOnlySpan<byte> text, InventoryScope scope)
+    {
+        var unverified = new InventoryFile { Scope = scope };
+        foreach (Range range in text.Split((byte)'\n'))
+        {
+            ReadOnlySpan<byte> line = text[range];
+            if (line.Length > SumDigits) unverified.TryAdd(line[(SumDigits + 1)..]);
+        }
+
+        return [.. unverified.Segments.Values];
+    }
+
     private static string Line(LogDirectory directory, string kind, params ReadOnlySpan<long> numbers)
     {
         Span<byte> text = stackalloc byte[MaxLineBytes];
@@ -190,6 +207,13 @@ internal sealed class InventoryFile
         return TryAdd(Encoding.ASCII.GetString(fields), numbers);
     }
 
+    private bool TryAdd(ListedSegment segment)
+    {
+        if (!Segments.TryAdd(segment.BaseOffset, segment)) return false;
+        _segmentsEnd = Math.Max(_segmentsEnd, segment.EndOffset);
+        return true;
+    }
+
     private bool TryAdd(string kind, long[] numbers)
     {
         switch (kind, numbers)
@@ -200,7 +224,7 @@ internal sealed class InventoryFile
                 return false;
             case ("segment", [var first, var end, <= int.MaxValue and var size, var sum]):
                 Epochs.OnListed(end);
-                return Segments.TryAdd(first, new ListedSegment(first, end, (int)size, (uint)sum));
+                return TryAdd(new ListedSegment(first, end, (int)size, (uint)sum));
             case ("offsets", [var first, var size, var sum]) when Segments.TryGetValue(first, out var listed) && listed.SizeBytes == size:
                 Segments[first] = listed with { OffsetSum = (uint)sum };
                 return true;

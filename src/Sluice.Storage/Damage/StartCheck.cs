@@ -17,6 +17,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     private readonly InventoryFile _file = file;
     private readonly List<DamagedRange> _doubts = [];
     private long? _lostStartEnd;
+    private HashSet<string>? _namesAsLeft;
 
     /// <summary>Everything below this offset was flushed, and never removed by a truncation.</summary>
     public long FlushedEnd => _file.FlushedEnd;
@@ -90,6 +91,8 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     public void CompareFiles(IReadOnlyDictionary<long, SegmentFound> orphans)
     {
         if (!state.Damage.IsTracked) return;
+        if (_file.IsOfOtherId)
+            state.Directory.DiscardedInventories.Add($"{state.Partition}", _file, state.Segments, opening.LogStartOffset);
         foreach (ListedSegment listed in _file.Segments.Values)
         {
             // Deleted records come back if the checkpoint of the log start is lost. So no gap may stay between them.
@@ -277,12 +280,13 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     {
         bool hasUnlistedEnd = opening.CleanShutdown && Closed is null && RecoveryPoint > 0;
         int count = hasUnlistedEnd ? state.Segments.Count : state.Segments.FloorIndex(RecoveryPoint);
+        bool? isTiered = null;
         for (int i = 0; i < count; i++)
         {
             (LogSegment segment, long end) = (state.Segments[i], state.Segments.EndOffset(i, RecoveryPoint));
             if (segment.Listed is not null || end <= DeletedTo) continue;
             if (segment.SizeBytes > 0 && segment.HasItsIndexes())
-                segment.HasWrongAborted = AbortedCheck.IsWrong(state, segment, end, isTiered: LocalStartFile.BelongsTo(asLeft));
+                segment.HasWrongAborted = AbortedCheck.IsWrong(state, segment, end, isTiered ??= LocalStartFile.BelongsTo(asLeft));
         }
     }
 
@@ -292,8 +296,10 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, Inventory
     /// </summary>
     private bool MayBeHalfDeleted(long baseOffset)
     {
-        string renamed = SegmentFiles.Name(baseOffset, SegmentFiles.Log + SegmentFiles.Deleted);
-        return !opening.CleanShutdown && (!opening.HasOtherReplicas || asLeft.Any(entry => entry.Name == renamed));
+        if (opening.CleanShutdown) return false;
+        if (!opening.HasOtherReplicas) return true;
+        _namesAsLeft ??= [.. asLeft.Select(static entry => entry.Name)];
+        return _namesAsLeft.Contains(SegmentFiles.Name(baseOffset, SegmentFiles.Log + SegmentFiles.Deleted));
     }
 
     /// <summary>True if compaction has merged the segment of an offset into the one before it.</summary>

@@ -95,6 +95,9 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>True if a run with that id has also opened all logs, and so has listed their segments.</summary>
     internal bool ExpectsInventories { get; set; }
 
+    /// <summary>The inventories of another id that were found when the logs were opened.</summary>
+    internal Damage.DiscardedInventories DiscardedInventories { get; } = new();
+
     /// <summary>The marker that a clean stop leaves.</summary>
     public CleanShutdownFile CleanShutdown { get; }
 
