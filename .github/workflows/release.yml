@@ -1,4 +1,4 @@
-# Builds what users install, for a tag such as v0.3.0, and keeps it with the run. It publishes nothing.
+# Builds what users install, for a tag such as v0.4.0, and keeps it with the run. It publishes nothing.
 name: Release
 
 on:

@@ -12,6 +12,7 @@ if [[ ! -e $done_before ]] && compgen -G '/docker-entrypoint-initdb.d/*.sh' >/de
   settings=/opt/bitnami/kafka/config/server.properties
   [[ -e $settings.shown ]] || /opt/kafka/bin/sluice image show $settings
   for script in /docker-entrypoint-initdb.d/*.sh; do
+    # shellcheck source=/dev/null
     if [[ -x $script ]]; then "$script"; else . "$script"; fi || { echo "$script has failed, so the node doesn't start." >&2; exit 1; }
   done
   touch $done_before

@@ -3,6 +3,7 @@
 set -e
 trap 'exit 143' TERM # The first process of a container gets only the signals that it handles.
 trap 'exit 130' INT
+# shellcheck source=/dev/null
 . /etc/confluent/docker/bash-config
 while [[ ${1-} == [A-Z]*=* ]]; do export "${1?}"; shift; done
 if [[ $(cat /etc/confluent/docker/{configure,ensure,launch,run}) != "$(</opt/kafka/.stages)" ]]; then
