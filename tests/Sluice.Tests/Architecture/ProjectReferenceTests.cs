@@ -37,17 +37,27 @@ public sealed class ProjectReferenceTests
         "<InternalsVisibleTo Include=\"Sluice.RegistryTests\" />",
     ];
 
+    /// <summary>
+    /// New types of the inner assemblies are internal. These users of them ship in the same program, or demand the same version.
+    /// </summary>
+    private static readonly string[] InnerUsers =
+    [
+        "<InternalsVisibleTo Include=\"Sluice.Server\" Condition=\"'$(IsBelowServer)' == 'true'\" />",
+        "<InternalsVisibleTo Include=\"Sluice.Inspection\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Metadata'\" />",
+        "<InternalsVisibleTo Include=\"sluice;Sluice.WebConsole;Sluice.ConsoleTests\" />",
+    ];
+
     [Fact]
-    public void Source_projects_show_their_internals_to_the_tests_only()
+    public void Source_projects_show_their_internals_only_to_the_tests_and_to_inner_assemblies()
     {
         IEnumerable<string> found = Repository.Files
             .Where(f => f.StartsWith("src/", StringComparison.Ordinal)
                 && Path.GetExtension(f) is ".cs" or ".csproj" or ".props" or ".targets")
             .SelectMany(f => File.ReadLines(Repository.PathOf(f)).Select(line => (File: f, Line: line)))
             .Where(x => x.Line.Contains("InternalsVisibleTo", StringComparison.Ordinal))
-            .Where(x => !Trusted.Contains(x.Line.Trim()))
+            .Where(x => !Trusted.Contains(x.Line.Trim()) && !InnerUsers.Contains(x.Line.Trim()))
             .Select(x => $"{x.File}: {x.Line.Trim()}");
-        Tidy.NoneOf("InternalsVisibleTo other than the test projects", found);
+        Tidy.NoneOf("InternalsVisibleTo other than the test projects and the inner assemblies", found);
     }
 
     [Fact]
