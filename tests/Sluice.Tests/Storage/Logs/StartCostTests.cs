@@ -46,7 +46,11 @@ public sealed class StartCostTests
         bool isClean = lost != "the first log files";
         if (lost != "nothing") disk.DeleteFile($"{fixture.Path}/{InventoryFile.Name}");
         for (int offset = 0; !isClean && offset < segments / 2; offset++)
-            disk.DeleteFile(SegmentFiles.Path(fixture.Path, offset, SegmentFiles.Log));
+        {
+            // Retention renames the log file first, and a crash may come before it deletes the indexes.
+            string path = SegmentFiles.Path(fixture.Path, offset, SegmentFiles.Log);
+            disk.Rename(path, path + SegmentFiles.Deleted);
+        }
         disk.Looks = 0;
 
         var opening = new LogOpenState(LogFixture.TopicId, isClean, segments, 0, segments) { HasOtherReplicas = true };
