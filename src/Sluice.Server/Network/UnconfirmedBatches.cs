@@ -5,7 +5,7 @@ namespace Sluice.Server.Network;
 
 /// <summary>
 /// The last batch that each idempotent producer has sent to each partition on one connection, unless it was acknowledged. So a batch is
-/// here while it is in progress, and after any error. Owned by the connection's loop.
+/// here while it is in progress, and after most errors. Owned by the connection's loop.
 /// </summary>
 internal sealed class UnconfirmedBatches(MemoryAccount memory)
 {

@@ -8,8 +8,9 @@ namespace Sluice.Server.Produce;
 /// <summary>
 /// Keeps the batches of an idempotent producer from overtaking one that was refused: librdkafka would take their success to mean that the
 /// refused one was written, too. A log that knows the producer sees the gap, but any other accepts every sequence. So the rule is that
-/// <b>a batch behind an unconfirmed one of its connection is written only if the log knows its producer.</b> The log checks that when it
-/// appends, so it doesn't matter why, where or when the earlier batch is refused.
+/// <b>a batch behind an unconfirmed one of its connection is written only if it continues a sequence that the log knows, and otherwise
+/// gets an error that lets clients repeat it.</b> The log checks that when it appends, so it doesn't matter why, where or when the earlier
+/// batch is refused.
 /// <para>Clients repeat batches in their order, also on a new connection. One that repeats a later batch has given the earlier ones up or
 /// has sent them to another leader, so that batch is written, and no producer is refused for ever.</para>
 /// </summary>
@@ -41,8 +42,9 @@ internal static class BatchOrder
     }
 
     /// <summary>
-    /// Forgets the batches that the response acknowledges. Others stay for as long as the connection, which ends if they take too much
-    /// memory. Its client then repeats them in order on the next one.
+    /// Forgets the batches that the response acknowledges, and those that are out of order: the log will see the gap before the next one
+    /// too. Others stay for as long as the connection, which ends if they take too much memory. Its client then repeats them in order on
+    /// the next one.
     /// </summary>
     public static void OnResponding(ProduceOperation operation)
     {
@@ -52,7 +54,8 @@ internal static class BatchOrder
         foreach (ref readonly ProducePartition slot in operation.Slots)
         {
             if (slot.Source is not { } source) continue;
-            if (slot.Error == ErrorCode.None) unconfirmed.Remove(source, slot.Header.ProducerEpoch, slot.Header.BaseSequence);
+            bool isJudged = slot.Error is ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber;
+            if (isJudged) unconfirmed.Remove(source, slot.Header.ProducerEpoch, slot.Header.BaseSequence);
             else hasRefused = true;
         }
         if (hasRefused && unconfirmed.MustEndConnection()) connection.CloseWhenSent(CloseReason.OutOfMemory, dropsInProgress: false);

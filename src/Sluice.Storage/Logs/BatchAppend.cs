@@ -21,7 +21,7 @@ public struct BatchAppend
     /// <summary>For a transaction marker: transaction.version of the transaction; from 2 on its epoch must be new (KIP-890).</summary>
     public short TransactionVersion;
 
-    /// <summary>The batch before it may have been refused, so a log that can't check the sequence must refuse this one.</summary>
+    /// <summary>The batch before it may have been refused, so this one must continue a sequence that the log knows.</summary>
     public bool NeedsKnownProducer;
 
     /// <summary>Result; a batch that comes with an error is passed over.</summary>

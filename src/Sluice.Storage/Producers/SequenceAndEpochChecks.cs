@@ -30,11 +30,12 @@ internal static class SequenceAndEpochChecks
         {
             if (verify && batch.IsTransactional && !isOpen && !verifications.Accepts(batch.ProducerId, batch.VerificationGuard))
                 return ErrorCode.InvalidTxnState;
-            if (!IsInSequence(in data, in batch, verifications)) return ErrorCode.OutOfOrderSequenceNumber;
+            bool isInSequence = IsInSequence(in data, in batch, verifications);
 
-            // All clients repeat a batch after this error, and know that it was not written. OUT_OF_ORDER_SEQUENCE_NUMBER would end a
-            // producer of librdkafka whose earlier batch another leader has acknowledged.
-            if (batch.NeedsKnownProducer && data.Epoch < 0) return ErrorCode.NotEnoughReplicas;
+            // All clients repeat a batch after this error, and know that it was not written. After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka
+            // raises its epoch and sends all unconfirmed batches of all partitions as new ones, although some may be in their logs.
+            if (batch.NeedsKnownProducer && (!isInSequence || data.BatchCount == 0)) return ErrorCode.NotEnoughReplicas;
+            if (!isInSequence) return ErrorCode.OutOfOrderSequenceNumber;
         }
 
         return data.InTransaction && !batch.IsTransactional ? ErrorCode.InvalidTxnState : ErrorCode.None;
@@ -42,7 +43,10 @@ internal static class SequenceAndEpochChecks
 
     private static bool IsInSequence(in ProducerData data, in ProducerBatch batch, TransactionVerifications verifications)
     {
-        if (data.Epoch < 0) return !batch.IsTransactional || verifications.AllowsFirstSequence(batch.ProducerId, batch.FirstSequence);
-        return batch.Epoch != data.Epoch ? batch.FirstSequence == 0 : Sequences.Follows(data.LastSequence, batch.FirstSequence);
+        if (data.Epoch >= 0 && batch.Epoch != data.Epoch) return batch.FirstSequence == 0;
+        if (data.BatchCount > 0) return Sequences.Follows(data.LastSequence, batch.FirstSequence);
+
+        // The log knows no sequence. It has forgotten the producer, or has seen only a marker, because the records before it were deleted.
+        return !batch.IsTransactional || verifications.AllowsFirstSequence(batch.ProducerId, batch.FirstSequence);
     }
 }

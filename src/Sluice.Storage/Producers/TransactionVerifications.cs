@@ -50,8 +50,8 @@ internal sealed class TransactionVerifications(MemoryAccount memory, StrongBox<l
     }
 
     /// <summary>
-    /// Checks the first batch of a producer that the log doesn't know. Returns false if a lower sequence was tried before, or if a client
-    /// that raises its epoch does not begin with 0: then a batch in between is missing.
+    /// Checks the first batch of a producer of which the log knows no sequence. Returns false if a lower one was tried before, or if a
+    /// client that raises its epoch does not begin with 0: then a batch in between is missing.
     /// </summary>
     public bool AllowsFirstSequence(long producerId, int sequence)
     {

@@ -1,12 +1,17 @@
+using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
+using Sluice.Server.Settings;
+using Sluice.Stepped;
+using Sluice.Storage.Disks.Memory;
+using Sluice.Tests.Server.Cluster;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped;
 
-/// <summary>A log that doesn't know a producer refuses one of its batches, and more batches are on their way.</summary>
+/// <summary>A broker refuses a batch of a producer, and more batches are on their way.</summary>
 public sealed class BatchOrderTests
 {
     private const ErrorCode Behind = ErrorCode.NotEnoughReplicas;
@@ -52,6 +57,51 @@ public sealed class BatchOrderTests
 
         Assert.Equal([expected, Behind], errors);
         Assert.Empty(_client.ReadAll("t"));
+    }
+
+    /// <summary>librdkafka would raise its epoch, and send the first batch again as a new one.</summary>
+    [Fact]
+    public void A_batch_behind_refused_ones_is_not_out_of_order_because_one_of_those_may_be_in_the_log()
+    {
+        SteppedCluster cluster = ClusterFixture.Run(
+            3, static id => id == 1 ? ProcessRoles.Controller : ProcessRoles.Broker, settings: [("sluice.log.flush.before.ack", "true")]);
+        SteppedMember[] brokers = [.. cluster.Members.Skip(1)];
+        brokers[0].Connect().CreateTopic("t", 1, 2, ("min.insync.replicas", "2"));
+        Assert.True(cluster.RunUntil(() => brokers.All(static broker => broker.Broker!.View.Topics.Find("t") is not null)));
+        SteppedMember first = brokers.Single(static broker => StateAt(broker)!.Leader == broker.Id);
+        Assert.Equal(ErrorCode.None, Send(first.Connect(), 0)); // the producer never gets this response
+        foreach (SteppedMember broker in brokers) broker.Crash(CrashPolicies.LoseUnsynced);
+        foreach (SteppedMember broker in brokers) broker.Start();
+        Assert.True(cluster.RunUntil(() => brokers.All(static broker => broker.IsServing && StateAt(broker) is { Isr.Length: 2 })));
+        SteppedMember leader = brokers.Single(broker => StateAt(first)!.Leader == broker.Id);
+        SteppedMember follower = brokers.Single(broker => broker != leader);
+        follower.Kill();
+        Assert.True(cluster.RunUntil(() => StateAt(leader) is { Isr.Length: 1 }));
+        SteppedClient client = leader.Connect();
+
+        Assert.Equal([ErrorCode.NotEnoughReplicas, ErrorCode.NotEnoughReplicas], [Send(client, 0), Send(client, 1)]);
+        follower.Start();
+        Assert.True(cluster.RunUntil(() => StateAt(leader) is { Isr.Length: 2 }));
+        Assert.Equal(Behind, Send(client, 2));
+
+        for (int sequence = 0; sequence <= 2; sequence++) Assert.Equal(ErrorCode.None, Send(client, sequence));
+        Assert.Equal(["0", "1", "2"], client.ReadAll("t").Select(static record => record.Value));
+
+        static PartitionImage? StateAt(SteppedMember broker) => broker.Broker?.View.Image.Topics.Partition("t", 0);
+
+        static ErrorCode Send(SteppedClient client, int sequence) => (ErrorCode)client.Produce("t", 0, BatchOf(sequence)).ErrorCode;
+    }
+
+    [Fact]
+    public void A_gap_that_the_producer_does_not_fill_is_out_of_order()
+    {
+        _client.CreateTopic("t");
+        Assert.Equal(ErrorCode.None, Produce(0));
+        byte[] corrupt = BatchOf(1);
+        corrupt[^2] ^= 1;
+        Assert.Equal([ErrorCode.CorruptMessage, Behind], ProduceTogether(corrupt, BatchOf(2)));
+
+        Assert.Equal([ErrorCode.OutOfOrderSequenceNumber, ErrorCode.OutOfOrderSequenceNumber], [Produce(2), Produce(3)]);
     }
 
     [Fact]

@@ -176,6 +176,39 @@ public sealed class PartitionLogProducerTests
             fixture.Append(AppendOrigin.Coordinator, Batch.Marker(1, epoch, true, coordinatorEpoch, version))[0].Error;
     }
 
+    [Theory]
+    [InlineData("as a new replica")]
+    [InlineData("from a snapshot")]
+    [InlineData("by a replay")]
+    public void A_log_that_knows_only_the_marker_of_a_producer_accepts_any_sequence(string way)
+    {
+        using var fixture = new LogFixture(new LogSettings());
+        fixture.Append(AppendOrigin.Coordinator, Batch.Marker(1, 0, isCommit: true));
+        if (way == "from a snapshot") fixture.Reopen();
+        if (way == "by a replay") fixture.Recover();
+        var batch = new Batch { ProducerId = 1, Epoch = 0, Sequence = 7, IsTransactional = true };
+        long guard = fixture.Log.StartVerification(1, 0, 7, supportsEpochBump: false, LogFixture.Now);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Append(batch.Append(guard) with { NeedsKnownProducer = true }));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Append((batch with { Sequence = 8 }).Append(guard)));
+        Assert.Equal(ErrorCode.None, Append(batch.Append(guard)));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Append((batch with { Sequence = 9 }).Append()));
+
+        ErrorCode Append(BatchAppend append) => fixture.Append(AppendOrigin.Client, append)[0].Error;
+    }
+
+    [Fact]
+    public void After_a_marker_that_raises_the_epoch_a_transaction_begins_with_sequence_0()
+    {
+        using var fixture = new LogFixture(new LogSettings());
+        fixture.Append(AppendOrigin.Coordinator, Batch.Marker(1, 1, isCommit: true, version: 2));
+        var batch = new Batch { ProducerId = 1, Epoch = 1, Sequence = 7, IsTransactional = true };
+        long guard = fixture.Log.StartVerification(1, 1, 7, supportsEpochBump: true, LogFixture.Now);
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, fixture.Append(AppendOrigin.Client, batch.Append(guard))[0].Error);
+        Assert.Equal(ErrorCode.None, fixture.Append(AppendOrigin.Client, (batch with { Sequence = 0 }).Append(guard))[0].Error);
+    }
+
     [Fact]
     public void A_normal_batch_during_a_transaction_of_its_producer_is_refused()
     {

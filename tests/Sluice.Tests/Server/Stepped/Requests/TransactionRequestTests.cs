@@ -111,7 +111,7 @@ public sealed class TransactionRequestTests
         Assert.Equal(ErrorCode.TransactionAbortable, _client.Ask(_producer.Produce("t", 0, 0, "a"), version: 11));
         _client.Ask(_producer.Add("t", 0));
 
-        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, _client.Ask(_producer.Produce("t", 0, 1, "b"), version: 11));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, _client.Ask(_producer.Produce("t", 0, 1, "b"), version: 11));
         Assert.Equal(ErrorCode.None, _client.Ask(_producer.Produce("t", 0, 0, "a"), version: 11));
     }
 
