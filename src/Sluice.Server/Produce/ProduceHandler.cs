@@ -21,7 +21,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
 {
     private readonly AllowedSchemas _schemas = new(seams);
     private readonly RefusedBatchLog _refused = new(seams.Loggers.Logs);
-    private readonly MemoryAccount _producers = transactions.Services.Memory.Producers;
+    private readonly NewProducers _newProducers = new(transactions.Services.Memory.Producers, seams.Loggers.Logs);
     private readonly MemoryAccount _unconfirmed = transactions.Services.Memory.UnconfirmedBatches;
     private readonly ProducerIdQuota? _producerIds = ProducerIdQuota.Create(published.Current.Settings);
 
@@ -43,7 +43,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
             if (ProduceRefusals.Check(operation, view))
             {
                 _producerIds?.Check(operation, context.Loop.Lane.Now);
-                NewProducers.Check(operation, _producers);
+                _newProducers.Check(operation, context.Loop.Lane.Now);
                 if (!TryCheckBatches(operation, loop)) return;
             }
         }
