@@ -23,6 +23,8 @@ internal static class ServedApis
         NodeParts parts, IReadOnlyList<LogDirectory> directories, FetchSessionCache sessions, ClientTelemetry? telemetry, BlockingPool pool)
     {
         PublishedView view = parts.View;
+        var produce = new ProduceHandler(view, pool, parts.Transactions, parts.Seams);
+        parts.Seams.Standing.FindRefusals = produce.NewProducers.FindRefusals;
         ApiTable? table = null;
         table = new ApiTable(ListenerKind.Client, view.Current.Settings.UnstableApis,
         [
@@ -32,7 +34,7 @@ internal static class ServedApis
             .. ReplicaApis.All(parts, directories, pool),
             .. TelemetryApis.All(telemetry, pool),
             .. ShareApis.All(parts.Groups, parts.ShareStates, parts.Sharing),
-            new ProduceHandler(view, pool, parts.Transactions, parts.Seams),
+            produce,
             new FetchHandler(view, sessions),
             new ListOffsetsHandler(pool),
             new MetadataHandler(parts.TopicCreation),

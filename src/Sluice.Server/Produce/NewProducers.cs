@@ -1,9 +1,8 @@
 using System.Globalization;
-using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Buffers;
+using Sluice.Metadata.Health;
 using Sluice.Protocol;
-using Sluice.Server.Runtime;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Produce;
@@ -13,9 +12,12 @@ namespace Sluice.Server.Produce;
 /// forget others, and then write a repeated batch twice. Applications that have started few producers don't wait, but get a reserve.
 /// All loops share it.
 /// </summary>
-internal sealed partial class NewProducers(MemoryAccount memory, ILogger log)
+internal sealed class NewProducers(MemoryAccount memory, int nodeId)
 {
     private const string Refusal = "The broker has no memory for another idempotent producer in this partition. See its log.";
+    private const string OnlyCulpritWaits = "New producers of this application must wait. Known producers and other applications go on.";
+    private const string AllWait = "New producers of all applications may have to wait. Known producers go on.";
+    private const string MoreMemory = "lower producer.id.expiration.ms, or give the brokers more memory.";
 
     /// <summary>
     /// An application may have a quarter of what is left of the reserve. So one takes a fifth of it at most, and twenty that start
@@ -26,7 +28,6 @@ internal sealed partial class NewProducers(MemoryAccount memory, ILogger log)
     /// <summary>For so long after the last refusal, producers count as waiting. Clients repeat a batch much sooner.</summary>
     private const int RefusingMs = 60_000;
 
-    private readonly LogLimit _warnings = new(lines: 1, periodMs: 60_000);
     private readonly Lock _lock = new(); // for everything below
     private readonly StartedProducers _started = new();
     private Instant? _lastRefusal;
@@ -38,7 +39,6 @@ internal sealed partial class NewProducers(MemoryAccount memory, ILogger log)
         bool hasRoom = memory.HasRoom((long)operation.Slots.Length * LogDirectory.BytesOfProducer);
         ProducingApplication? application = null;
         long wantedBytes = LogDirectory.BytesOfProducer;
-        bool hasRefused = false;
         foreach (ref ProducePartition slot in operation.Slots)
         {
             if (slot.Error != ErrorCode.None || !slot.Header.HasProducerId) continue;
@@ -53,22 +53,28 @@ internal sealed partial class NewProducers(MemoryAccount memory, ILogger log)
             // All clients repeat a batch after this error, and know that it was not written.
             slot.Refuse(ErrorCode.NotEnoughReplicas, Refusal);
             memory.CountRefusal();
-            hasRefused = true;
         }
-        if (hasRefused && _warnings.TryTake(now, out _) && FindRefusals(now) is { } refusals)
-            Refused(log, refusals.Cause, refusals.Effect, refusals.Remedy);
     }
 
     /// <summary>Says why new producers wait, or returns null if none does. It does no I/O, and any lane may call it.</summary>
-    public RefusedProducers? FindRefusals(Instant now)
+    public NodeFinding? FindRefusals(Instant now)
     {
         lock (_lock)
         {
             if (!IsRecent(_lastRefusal, now)) return null;
-            if (_started.FindBusiest() is not { } busiest) return RefusedProducers.WithoutCulprit;
-            string count = busiest.Count.ToString("N0", CultureInfo.InvariantCulture);
-            return RefusedProducers.Because($"{busiest.Application} has lately added {count} of them", IsRecent(_lastRefusalOfOthers, now));
+            string full = string.Create(CultureInfo.InvariantCulture, $"Broker {nodeId} has no more memory for idempotent producers");
+
+            // The memory may have been filled before the broker started, or by producers that write to other leaders.
+            if (_started.FindBusiest() is not { } busiest)
+                return Finding($"{full}.", AllWait, $"Look for an application that creates a producer for each record, {MoreMemory}");
+            return Finding(
+                string.Create(CultureInfo.InvariantCulture, $"{full}, and {busiest.Application} has lately added {busiest.Count:N0}."),
+                IsRecent(_lastRefusalOfOthers, now) ? AllWait : OnlyCulpritWaits,
+                $"Let the application reuse its producers, {MoreMemory}");
         }
+
+        NodeFinding Finding(string cause, string effect, string remedy) =>
+            new("producers-refused", nodeId, IsProblem: true, cause, effect, remedy);
     }
 
     private static bool IsRecent(Instant? refusal, Instant now) => refusal is { } last && now.MsSince(last) < RefusingMs;
@@ -102,7 +108,4 @@ internal sealed partial class NewProducers(MemoryAccount memory, ILogger log)
     /// is for the producers that other leaders admit meanwhile, and that this broker must copy.
     /// </summary>
     private long FreeReserveBytes() => ((memory.LimitBytes() + memory.LimitBytes(MemoryNeed.Pressing)) / 2) - memory.UsedBytes;
-
-    [LoggerMessage(9492, LogLevel.Warning, "{Cause} {Effect} {Remedy}")]
-    private static partial void Refused(ILogger logger, string cause, string effect, string remedy);
 }

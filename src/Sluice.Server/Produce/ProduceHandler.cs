@@ -21,11 +21,12 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
 {
     private readonly AllowedSchemas _schemas = new(seams);
     private readonly RefusedBatchLog _refused = new(seams.Loggers.Logs);
-    private readonly NewProducers _newProducers = new(transactions.Services.Memory.Producers, seams.Loggers.Logs);
     private readonly MemoryAccount _unconfirmed = transactions.Services.Memory.UnconfirmedBatches;
     private readonly ProducerIdQuota? _producerIds = ProducerIdQuota.Create(published.Current.Settings);
 
     public override ApiKey Key => ApiKey.Produce;
+
+    public NewProducers NewProducers { get; } = new(transactions.Services.Memory.Producers, published.Current.NodeId);
 
     internal override void Handle(RequestContext context, BrokerView view, LoopState loop, ref WireReader body)
     {
@@ -43,7 +44,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
             if (ProduceRefusals.Check(operation, view))
             {
                 _producerIds?.Check(operation, context.Loop.Lane.Now);
-                _newProducers.Check(operation, context.Loop.Lane.Now);
+                NewProducers.Check(operation, context.Loop.Lane.Now);
                 if (!TryCheckBatches(operation, loop)) return;
             }
         }

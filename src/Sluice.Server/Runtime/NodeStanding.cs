@@ -34,6 +34,9 @@ internal sealed class NodeStanding
         set => Volatile.Write(ref _agreedLeadMs, value ?? Unknown);
     }
 
+    /// <summary>Tells the vitals lane whether the broker lets producers wait, and why. Set while the node is put together.</summary>
+    public Func<Instant, NodeFinding?>? FindRefusals { get; set; }
+
     public void SetFindings(ImmutableArray<NodeFinding> findings) => _findings = [.. findings];
 
     public void SetLeaseEnd(Instant end) => Volatile.Write(ref _leaseEndNs, end.Nanoseconds);

@@ -155,6 +155,7 @@ internal sealed class VitalsMonitor : ILaneOwner
         if (_guard is { IsIsolated: true }) findings = findings.RemoveAll(finding => finding.NodeId != _services.Settings.NodeId);
         if (_guard?.Refusal is { } refusal)
             findings = [refusal, .. findings.Where(static finding => finding.Kind != NodeFinding.NodeDemoted)];
+        if (_services.Standing.FindRefusals?.Invoke(now) is { } refusals) findings = findings.Add(refusals);
         _services.Standing.SetFindings(findings);
         _log.Follow(findings, now);
     }

@@ -1,3 +1,5 @@
+using System.Net;
+using Sluice.Base;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Produce;
@@ -28,12 +30,39 @@ public sealed class NewProducersTests
         Assert.Equal(ErrorCode.None, StartProducer(node.Connect("shop")));
         Assert.Equal(ErrorCode.None, StartProducer(node.Connect("producer-1", from: "elsewhere")));
         Assert.Equal(ErrorCode.NotEnoughReplicas, StartProducer(careless));
-        Assert.Contains(node.Log.Lines, static line => line.Contains("\"producer-*\" of user \"ANONYMOUS\" at ", StringComparison.Ordinal));
+        DescribeClusterResponseFinding finding = Assert.Single(FindingsAfter(1_000));
+        Assert.Equal("producers-refused", finding.Kind);
+        Assert.Contains("client \"producer-*\" of user \"ANONYMOUS\" at ", finding.Cause, StringComparison.Ordinal);
+        Assert.Contains("other applications go on", finding.Effect, StringComparison.Ordinal);
+        Assert.Contains(node.Log.Lines, line => line.Contains(finding.Cause, StringComparison.Ordinal));
 
         // Applications with ever new names use the reserve up, but no log forgets a producer for them.
         for (int i = 0; i < 30; i++) StartProducer(node.Connect(new string('x', i + 1)));
         Assert.Equal(ErrorCode.NotEnoughReplicas, StartProducer(node.Connect("last")));
         Assert.Equal(0, old.Produce("t", 0, Batches.Idempotent(OldProducer, 0, 0, "a")).BaseOffset);
+        Assert.Contains("all applications", Assert.Single(FindingsAfter(1_000)).Effect, StringComparison.Ordinal);
+        Assert.Empty(FindingsAfter(61_000));
+
+        List<DescribeClusterResponseFinding> FindingsAfter(int milliseconds)
+        {
+            node.RunFor(milliseconds);
+            var request = new DescribeClusterRequest { IncludeFindings = true };
+            return old.Call<DescribeClusterResponse>(ApiKey.DescribeCluster, 1, request).Findings!;
+        }
+    }
+
+    [Fact]
+    public void The_counts_fade_and_many_names_do_not_push_the_busiest_application_out()
+    {
+        var started = new StartedProducers();
+        var busy = new ProducingApplication("user", "busy", IPAddress.Loopback);
+        Instant start = default(Instant).PlusMs(1);
+        Assert.Equal(0, started.CountOf(busy, start));
+        for (int i = 0; i < 8; i++) started.Add(busy);
+        for (int i = 0; i < 2 * StartedProducers.MaxApplications; i++) started.Add(busy with { Address = new IPAddress(i) });
+
+        Assert.Equal((busy, 8L), started.FindBusiest());
+        Assert.Equal(2, started.CountOf(busy, start.PlusMs(2 * StartedProducers.HalfLifeMs)));
     }
 
     [Theory]
