@@ -23,7 +23,10 @@ internal sealed class MoveReader(IAdminClient admin)
         foreach (PartitionReassignment reassignment in reassignments)
         {
             bool hasLeader = current.GetValueOrDefault(reassignment.Partition)?.HasLeader ?? true;
-            current[reassignment.Partition] = new CurrentReplicas(ClusterLoad.ToMove(reassignment).To, IsReassigning: true, hasLeader);
+            current[reassignment.Partition] = new CurrentReplicas(ClusterLoad.ToMove(reassignment).To, IsReassigning: true, hasLeader)
+            {
+                IsShrinking = reassignment.Removing.Count > reassignment.Adding.Count,
+            };
         }
 
         ClusterDescription cluster = await admin.DescribeClusterAsync(stop);

@@ -61,16 +61,22 @@ internal sealed class MoveProgress
         return seen with { State = tracked.HasStarted ? MoveState.Copying : MoveState.Waiting };
     }
 
-    private string? FindObstacle(TrackedMove tracked)
+    private static int[] ListNeededBrokers(TrackedMove tracked)
     {
         ReplicaMove move = tracked.Move;
-        bool changesLeader = !tracked.HasStarted && move.To[0] != move.From.Replicas[0];
-        foreach (int receiver in changesLeader ? move.Added.Append(move.To[0]) : move.Added)
+        if (tracked.HasStarted) return tracked.Current is { IsShrinking: true } ? move.To : move.Added;
+        bool changesLeader = move.To[0] != move.From.Replicas[0];
+        return changesLeader ? [.. move.Added, move.To[0]] : move.Added;
+    }
+
+    private string? FindObstacle(TrackedMove tracked)
+    {
+        foreach (int broker in ListNeededBrokers(tracked))
         {
-            BrokerAvailability availability = _availabilityOf(receiver);
-            if (availability != BrokerAvailability.Available) return availability.DescribeWait(receiver);
+            BrokerAvailability availability = _availabilityOf(broker);
+            if (availability != BrokerAvailability.Available) return availability.DescribeWait(broker);
         }
-        bool lacksSource = move.Added.Length > 0 && tracked.Current is { HasLeader: false };
+        bool lacksSource = tracked.Move.Added.Length > 0 && tracked.Current is { HasLeader: false };
         return lacksSource ? "Moves wait for partitions that have no leader to copy from. To see them, run: sluice cluster health" : null;
     }
 }

@@ -93,8 +93,14 @@ internal sealed class MoveQueue
 
     private static PartitionImage? Find(MetadataImage image, TopicPartition name) => image.Topics.Partition(name.Topic, name.Partition);
 
-    private static CurrentReplicas? FindReplicas(MetadataImage image, TopicPartition name) =>
-        Find(image, name) is { } partition ? new(TargetOf(partition), partition.IsReassigning, partition.HasLeader) : null;
+    private static CurrentReplicas? FindReplicas(MetadataImage image, TopicPartition name)
+    {
+        if (Find(image, name) is not { } partition) return null;
+        return new CurrentReplicas(TargetOf(partition), partition.IsReassigning, partition.HasLeader)
+        {
+            IsShrinking = partition.RemovingReplicas.Length > partition.AddingReplicas.Length,
+        };
+    }
 
     private static int CostOf(ReplicaMove move) => move.From.Bytes < LargeBytes ? 1 : LargeCost;
 

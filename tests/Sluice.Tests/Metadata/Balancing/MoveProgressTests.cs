@@ -85,6 +85,16 @@ public sealed class MoveProgressTests
         Assert.Equal(startable, Look([move], static _ => new([1, 6], false)).FindStartable().Length);
     }
 
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public void A_drained_replica_that_stays_holds_up_only_a_reassignment_that_shrinks(bool isShrinking, int waits)
+    {
+        var move = new TrackedMove(new ReplicaMove(new(new("t", 0), [1, 6], 0), [3, 6]), HasStarted: true);
+
+        Assert.Equal(waits, Look([move], _ => new([3, 6], true) { IsShrinking = isShrinking }).ExplainWaits().Length);
+    }
+
     [Fact]
     public void A_partition_without_a_leader_is_not_copied()
     {
