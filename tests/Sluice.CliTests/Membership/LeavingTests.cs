@@ -56,6 +56,27 @@ public sealed class LeavingTests
         Assert.Contains("node 4", RemovalRules.FindObstacle(Node(voters: 3) with { SilentBrokers = [4] }), StringComparison.Ordinal);
 
     [Fact]
+    public void A_node_that_nobody_can_reach_may_leave_unless_it_leads()
+    {
+        Assert.Null(RemovalRules.FindObstacle(Node(voters: 0) with { SilentBrokers = [1] }));
+        Assert.Null(RemovalRules.FindObstacle(Node(voters: 0, Partition([1, 2], [2])) with { SilentBrokers = [1] }));
+        Assert.NotNull(RemovalRules.FindObstacle(Node(voters: 0, Partition([1, 2], [1, 2])) with { SilentBrokers = [1] }));
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(60, false)]
+    public void A_node_that_nobody_can_reach_counts_as_running_while_it_fetches_metadata(int secondsAgo, bool isRunning)
+    {
+        QuorumNode leader = new(2, new Uuid(1, 1), LogEndOffset: 10) { LastCaughtUp = Now };
+        QuorumNode observer = new(1, new Uuid(1, 1), LogEndOffset: 10) { LastFetch = Now.AddSeconds(-secondsAgo) };
+
+        NodeFacts node = Node(voters: 0) with { SilentBrokers = [1], Quorum = new(2, 1, 10, [leader], [observer]) };
+
+        Assert.Equal(isRunning, node.IsRunning);
+    }
+
+    [Fact]
     public void A_voter_is_there_only_if_it_fetches_again_and_has_what_was_committed()
     {
         MetadataQuorum before = Node(voters: 4).Quorum;

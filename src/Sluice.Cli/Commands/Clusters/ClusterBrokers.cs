@@ -2,6 +2,8 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection;
+using Sluice.Metadata.Images;
 
 namespace Sluice.Cli.Commands.Clusters;
 
@@ -13,6 +15,7 @@ internal sealed class ClusterBrokers : FriendlyCommand
             SharedFlags.Cluster | SharedFlags.Output)
     {
         Remarks = "A broker is fenced while it is down, starting or cut off. The numbers include Kafka's own topics. "
+            + "The demotion of a broker that is kept out of the ISRs is 'drained' or 'sick'. "
             + "Apache Kafka and Sluice 0.2.0 don't tell their version.";
         Examples = [new("See whether the brokers have equal shares", "sluice cluster brokers")];
     }
@@ -27,7 +30,8 @@ internal sealed class ClusterBrokers : FriendlyCommand
         var disks = await run.TryReadAsync("sizes", limit => admin.DescribeLogDirectoriesAsync(null, limit));
         int[] running = [.. cluster.Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id)];
         var storages = disks is null ? null : await run.TryReadAsync("versions", limit => admin.DescribeStorageAsync(running, limit));
-        var table = new Table("broker", "address", "rack", "state", "leaders", "replicas", "sizeBytes", "version");
+        DemotedBrokers demoted = await run.TryReadAsync("demotions", new DemotionReader(admin).ReadIfAllowedAsync) ?? DemotedBrokers.None;
+        var table = new Table("broker", "address", "rack", "state", "leaders", "replicas", "sizeBytes", "version", "demotion");
         foreach (BrokerDescription broker in cluster.Brokers)
         {
             IReadOnlyList<LogDirectoryDescription>? directories = disks?.FirstOrDefault(one => one.Item == broker.Id)?.Value;
@@ -39,9 +43,16 @@ internal sealed class ClusterBrokers : FriendlyCommand
                 Cell.Count(partitions.Count(one => one.Leader == broker.Id)),
                 Cell.Count(partitions.Count(one => one.Replicas.Contains(broker.Id))),
                 Cell.Size(directories?.SelectMany(static directory => directory.Replicas).Sum(static replica => replica.SizeBytes)),
-                storages?.FirstOrDefault(one => one.Item == broker.Id)?.Value?.BrokerVersion);
+                storages?.FirstOrDefault(one => one.Item == broker.Id)?.Value?.BrokerVersion,
+                DescribeDemotion(demoted, broker.Id));
         }
         run.Print(table);
         return ExitCode.Ok;
+    }
+
+    private static Cell DescribeDemotion(DemotedBrokers demoted, int brokerId)
+    {
+        if (demoted.Drained.Contains(brokerId)) return (Cell)"drained" with { Tint = Tint.Yellow };
+        return demoted.Sick.Contains(brokerId) ? (Cell)"sick" with { Tint = Tint.Red } : default;
     }
 }

@@ -9,6 +9,6 @@ internal static class ClusterCommands
     {
         new ClusterInfo(), new ClusterBrokers(), new ClusterHealth(), new ClusterQuorum(), new ClusterFeatureList(), new BalanceCommand(),
         new ScrubCommand(), new AcceptLossCommand(), new InitCommand(), new AddCommand(), new RemoveCommand(), new MayStopCommand(),
-        new RenewCommand(),
+        new DrainCommand(), new UndrainCommand(), new RenewCommand(),
     };
 }

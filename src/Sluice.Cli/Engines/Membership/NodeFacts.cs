@@ -1,3 +1,5 @@
+using Sluice.Inspection;
+
 namespace Sluice.Cli.Engines.Membership;
 
 /// <summary>What depends on one node of a cluster, and who else is there. <see cref="RollCall"/> finds it out.</summary>
@@ -7,6 +9,9 @@ namespace Sluice.Cli.Engines.Membership;
 /// <param name="Partitions">The partitions that have a replica on the node.</param>
 internal sealed record NodeFacts(int Id, ClusterDescription Cluster, MetadataQuorum Quorum, IReadOnlyList<HeldPartition> Partitions)
 {
+    /// <summary>A node that runs fetches the metadata twice a second.</summary>
+    private static readonly TimeSpan LongestFetchPause = TimeSpan.FromSeconds(2);
+
     /// <summary>The brokers that don't respond, although they are not fenced yet.</summary>
     public IReadOnlyList<int> SilentBrokers { get; init; } = [];
 
@@ -22,7 +27,11 @@ internal sealed record NodeFacts(int Id, ClusterDescription Cluster, MetadataQuo
 
     public bool IsMember => IsBroker || Voter is not null;
 
-    public bool IsRunning => IsServing(Id) || (Voter is not null && !SilentVoters.Contains(Id));
+    public bool IsRunning => IsServing(Id) || (Voter is not null && !SilentVoters.Contains(Id)) || IsObserving;
+
+    /// <summary>True also for a broker that nobody can reach, because it is the broker that connects to the quorum.</summary>
+    private bool IsObserving => Quorum.Observers.Any(
+        observer => observer.Id == Id && QuorumHealth.ReadLeaderClock(Quorum) - observer.LastFetch < LongestFetchPause);
 
     public int OtherRunningVoters => Quorum.Voters.Count(voter => voter.Id != Id && !SilentVoters.Contains(voter.Id));
 

@@ -1,5 +1,6 @@
 using Sluice.Cli.Engines.Balancing;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Engines.Membership;
 
@@ -26,7 +27,8 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
         NodeFacts node = await RollCall.ReadAsync(admin, nodeId, stop);
 
         // A broker that has just died is fenced soon.
-        for (int look = 0; look < 2 && node.SilentBrokers.Count > 0; look++) node = await RollCall.ReadAsync(admin, nodeId, stop);
+        for (int look = 0; look < 2 && node.SilentBrokers.Count > 0 && RemovalRules.FindObstacle(node) is not null; look++)
+            node = await RollCall.ReadAsync(admin, nodeId, stop);
         return RemovalRules.FindObstacle(node) is { } obstacle
             ? throw new CommandFailedException($"Node {nodeId} can't be removed.\n{obstacle}")
             : node;
@@ -44,6 +46,7 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
     {
         if (node.IsBroker) node = await EmptyAsync(node, bytesPerSecond, stop);
         else node = await CheckAsync(stop); // the user may have taken long to agree
+        await ForgetDrainAsync(stop);
         if (node.Voter is { } voter)
         {
             await admin.RemoveVoterAsync(nodeId, voter.DirectoryId, stop);
@@ -62,6 +65,14 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
         {
             Code = ExitCode.PartlyDone,
         };
+    }
+
+    /// <summary>Otherwise the next node with this id would be drained. A run that is repeated finds no node, so this is not last.</summary>
+    private async Task ForgetDrainAsync(CancellationToken stop)
+    {
+        if (!(await new DemotionReader(admin).ReadIfAllowedAsync(stop)).Drained.Contains(nodeId)) return;
+        await DrainSetting.RemoveAsync(admin, nodeId, stop);
+        reporter.Say($"Took broker {nodeId} off the list of drained brokers.");
     }
 
     /// <summary>Brokers don't tell which controllers are registered, so this is tried for every node.</summary>
@@ -121,13 +132,20 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
 
         // Moves between other brokers may wait for one that is dead.
         var underWay = Array.FindAll(state.UnderWay, move => move.From.Replicas.Contains(nodeId) || move.To.Contains(nodeId));
-        await new ClusterBalancer(cluster, progress, reporter, stop).RunAsync(underWay, moves, bytesPerSecond);
+
+        // The controller may have replaced a dead broker in some partitions first. The next look shows whether the broker is empty.
+        _ = await new ClusterBalancer(cluster, progress, reporter, stop).RunAsync(underWay, moves, bytesPerSecond);
         progress.Clear();
     }
 
-    private BalancedCluster ToBalanced(NodeFacts node) => new(admin, address, node.Cluster, warning =>
+    /// <summary>A broker that does not respond counts as fenced, so that it is asked neither for its sizes nor to set a throttle.</summary>
+    private BalancedCluster ToBalanced(NodeFacts node)
     {
-        progress.Clear();
-        reporter.Warn(warning);
-    });
+        BrokerDescription[] brokers = [.. node.Cluster.Brokers.Select(broker => broker with { IsFenced = !node.IsServing(broker.Id) })];
+        return new BalancedCluster(admin, address, node.Cluster with { Brokers = brokers }, warning =>
+        {
+            progress.Clear();
+            reporter.Warn(warning);
+        });
+    }
 }

@@ -26,9 +26,13 @@ internal static class RemovalRules
     private static string? FindInBrokers(NodeFacts node)
     {
         if (!node.IsBroker) return null;
-        if (node.SilentBrokers.Count > 0)
+
+        // Replicas are copied from their leaders, so the node itself need not respond unless it leads. Perhaps nobody can reach it.
+        bool leads = node.Partitions.Any(partition => partition.State.Leader == node.Id);
+        int[] silent = [.. node.SilentBrokers.Where(id => id != node.Id || leads)];
+        if (silent.Length > 0)
         {
-            return $"The cluster counts on brokers that don't respond: {Name(node.SilentBrokers)}. "
+            return $"The cluster counts on brokers that don't respond: {Name(silent)}. "
                 + "Try again when they do, or when 'sluice cluster brokers' shows them as fenced.";
         }
         if (!node.Members.Any(id => id != node.Id && node.IsServing(id))) return "No other broker runs. Start or add one first.";

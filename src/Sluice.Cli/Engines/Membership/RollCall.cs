@@ -53,7 +53,8 @@ internal static class RollCall
         return (after, FindSilentVoters(before, after));
     }
 
-    private static async Task<HeldPartition[]> ReadPartitionsAsync(IAdminClient admin, int nodeId, CancellationToken stop)
+    /// <summary>Returns the partitions that have a replica on a node.</summary>
+    public static async Task<HeldPartition[]> ReadPartitionsAsync(IAdminClient admin, int nodeId, CancellationToken stop)
     {
         var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync(includeInternal: true, stop), stop);
         ILookup<string, PartitionDescription> held = (

@@ -1,0 +1,44 @@
+using System.Globalization;
+using Sluice.Inspection;
+using Sluice.Metadata.Images;
+
+namespace Sluice.Cli.Engines.Membership;
+
+/// <summary>Adds a broker to <c>sluice.drained.brokers</c>, and removes it. The controller does the rest.</summary>
+internal static class DrainSetting
+{
+    public static Task AddAsync(IAdminClient admin, int brokerId, CancellationToken stop) =>
+        ChangeAsync(admin, ConfigChange.Append(DemotedBrokers.DrainedSetting, Format(brokerId)), stop);
+
+    public static async Task RemoveAsync(IAdminClient admin, int brokerId, CancellationToken stop)
+    {
+        await ChangeAsync(admin, ConfigChange.Subtract(DemotedBrokers.DrainedSetting, Format(brokerId)), stop);
+
+        // An empty list would stay among the cluster's settings. It is deleted only once a broker shows it, so that no other id is lost.
+        const int MaxLooks = 20, PollMs = 100;
+        for (int look = 0; look < MaxLooks; look++)
+        {
+            DemotedBrokers demoted = await new DemotionReader(admin).ReadAsync(stop);
+            if (demoted.Drained.IsEmpty) await ChangeAsync(admin, ConfigChange.Reset(DemotedBrokers.DrainedSetting), stop);
+            if (!demoted.Drained.Contains(brokerId)) return;
+            await Task.Delay(PollMs, stop);
+        }
+    }
+
+    private static string Format(int brokerId) => brokerId.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>Apache Kafka and earlier releases would store any value, but change only those lists that they know.</summary>
+    private static async Task ChangeAsync(IAdminClient admin, ConfigChange change, CancellationToken stop)
+    {
+        try
+        {
+            await admin.AlterConfigAsync(ConfigTarget.AllBrokers, [change], cancellationToken: stop);
+        }
+        catch (KafkaException e) when (e.Error.Code is ErrorCode.InvalidConfig or ErrorCode.InvalidRequest or ErrorCode.UnsupportedVersion)
+        {
+            throw new CommandFailedException(
+                "This cluster can't drain brokers, which needs Sluice 0.4 or later on all nodes. Nothing was changed.\n"
+                + $"{e.Error.Reason}\nA clean shutdown also moves a broker's leaderships. Ask 'sluice cluster may-stop' first.");
+        }
+    }
+}
