@@ -42,9 +42,9 @@ public sealed class SecureClusterTests
     }
 
     [Theory]
-    [InlineData("3000", 12)]
-    [InlineData("500", 32)]
-    public void Nodes_renew_their_sessions_in_time_but_at_most_once_a_second(string sessionMs, int maxRenewals)
+    [InlineData("3000", 6)]
+    [InlineData("500", 16)]
+    public void Nodes_renew_their_sessions_in_time_but_at_most_once_a_second(string sessionMs, int maxRenewalsOfConnection)
     {
         SteppedCluster cluster = Create("SASL_PLAINTEXT", ("connections.max.reauth.ms", sessionMs));
         StartAll(cluster);
@@ -52,7 +52,8 @@ public sealed class SecureClusterTests
         cluster.Log.Clear();
         cluster.RunUntil(static () => false, maxMs: 15_000);
         Dictionary<string, double> metrics = cluster.Members[3].Metrics();
-        Assert.InRange(metrics.Sum("successful_reauthentication_total"), 4, maxRenewals);
+        double connectionsOfNodes = metrics.Sum("metrics_connection_count") - 1;
+        Assert.InRange(metrics.Sum("successful_reauthentication_total"), 4, maxRenewalsOfConnection * connectionsOfNodes);
         Assert.Equal(0, metrics.Sum("connection_close_total"));
         Assert.Empty(cluster.Log.Lines);
     }
