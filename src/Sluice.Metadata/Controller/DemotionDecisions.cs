@@ -50,7 +50,8 @@ internal sealed class DemotionDecisions(Controller controller)
         }
 
         // Every other change of a partition respects demotions. So all partitions need a look only after a change of settings.
-        if (!ReferenceEquals(view.Image.Configs, _sweptConfigs)) LeaderAndIsrChanges.AddDemoted(view, records);
+        if (!ReferenceEquals(view.Image.Configs, _sweptConfigs))
+            LeaderAndIsrChanges.AddDemoted(view, behind: verdict.Outlier?.Peers ?? [], records);
         if (records.Count == 0) _sweptConfigs = view.Image.Configs;
         return records;
     }

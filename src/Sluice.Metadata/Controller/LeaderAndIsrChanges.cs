@@ -50,7 +50,7 @@ internal static class LeaderAndIsrChanges
     }
 
     /// <summary>Lets the demoted brokers give up the leaderships and the ISRs that can do without them.</summary>
-    public static void AddDemoted(ControllerView view, List<MetadataRecord> records)
+    public static void AddDemoted(ControllerView view, IReadOnlyList<int> behind, List<MetadataRecord> records)
     {
         if (view.Demoted.IsEmpty) return;
         foreach (TopicImage topic in view.Image.Topics.ByName.Values)
@@ -59,7 +59,8 @@ internal static class LeaderAndIsrChanges
             {
                 PartitionImage partition = topic.Partitions[i];
                 if (!partition.HasLeader || !partition.Isr.Any(view.Demoted.Contains)) continue;
-                if (new PartitionChange(view, topic.Name, topic.Id, i, partition).Build() is { } record) records.Add(record);
+                var change = new PartitionChange(view, topic.Name, topic.Id, i, partition) { Behind = behind };
+                if (change.Build() is { } record) records.Add(record);
             }
         }
     }

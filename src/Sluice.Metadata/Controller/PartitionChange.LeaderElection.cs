@@ -55,13 +55,20 @@ internal sealed partial class PartitionChange
         return (PartitionImage.NoLeader, false);
     }
 
-    /// <summary>Returns the current leader if it qualifies, and else the first replica that does.</summary>
+    /// <summary>
+    /// Returns the current leader if it qualifies, and else the first replica that does, if possible one that is not behind.
+    /// </summary>
     private int? FindLeader(Func<int, bool> qualifies)
     {
         if (_before.HasLeader && qualifies(_before.Leader)) return _before.Leader;
+        int? firstBehind = null;
         foreach (int replica in TargetReplicas)
-            if (qualifies(replica)) return replica;
-        return null;
+        {
+            if (!qualifies(replica)) continue;
+            if (!Behind.Contains(replica)) return replica;
+            firstBehind ??= replica;
+        }
+        return firstBehind;
     }
 
     private bool ShouldLead(int replica) => !Demoted.Contains(replica) && MayLead(replica);

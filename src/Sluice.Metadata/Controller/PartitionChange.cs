@@ -62,6 +62,11 @@ internal sealed partial class PartitionChange
     /// <summary>The brokers that lead only if no other can, and are in the ISR only if it needs them.</summary>
     public DemotedBrokers Demoted { get; init; }
 
+    /// <summary>
+    /// The brokers that probably lack the old leader's newest records. Another successor keeps those that were written with acks=1.
+    /// </summary>
+    public IReadOnlyList<int> Behind { get; init; } = [];
+
     /// <summary>The replica that leads if none is known to have all committed records, because it has the best log.</summary>
     public int? BestLog { get; init; }
 

@@ -6,7 +6,11 @@ namespace Sluice.Metadata.Health;
 /// <param name="Impact">What that does to clients while the node keeps its roles.</param>
 /// <param name="IsConfirmed">False while the evidence is too young. A suspicion is not shown, but protects other nodes.</param>
 /// <param name="Cause">A sentence that names the node, and its disk or link.</param>
-internal sealed record Diagnosis(int NodeId, Sickness Sickness, Impact Impact, bool IsConfirmed, string Cause);
+internal sealed record Diagnosis(int NodeId, Sickness Sickness, Impact Impact, bool IsConfirmed, string Cause)
+{
+    /// <summary>The other ends of the culprit's bad links. As followers, they lack the culprit's newest records.</summary>
+    public IReadOnlyList<int> Peers { get; init; } = [];
+}
 
 /// <summary>How much a sick node hurts clients, the least first.</summary>
 internal enum Impact

@@ -8,6 +8,9 @@ namespace Sluice.Metadata.Health;
 /// <param name="Outlier">The diagnosis of the only broker that should give up its roles, or null.</param>
 internal sealed record HealthVerdict(HealthSurvey Survey, ImmutableArray<Diagnosis> Diagnoses, Diagnosis? Outlier)
 {
+    /// <summary>The brokers that have stopped or are suspected of it, and so may be demoted within the next ticks.</summary>
+    public ImmutableArray<int> Stopping { get; private init; } = [];
+
     public static HealthVerdict Judge(HealthSurvey survey)
     {
         // The order matters: a node's own stall explains the silence of its links, and that explains their lateness.
@@ -23,7 +26,10 @@ internal sealed record HealthVerdict(HealthSurvey Survey, ImmutableArray<Diagnos
 
         ImmutableArray<Diagnosis> confirmed =
             [.. found.Where(static diagnosis => diagnosis.IsConfirmed).OrderByDescending(static diagnosis => diagnosis.Impact)];
-        return new HealthVerdict(survey, confirmed, FindOutlier(survey, found));
+        return new HealthVerdict(survey, confirmed, FindOutlier(survey, found))
+        {
+            Stopping = [.. from diagnosis in found where diagnosis.Impact == Impact.Stops select diagnosis.NodeId],
+        };
     }
 
     /// <summary>Returns the worst reason for which a node should not have roles, or null if it is healthy enough for them.</summary>

@@ -32,7 +32,10 @@ internal static class LinkSymptoms
             found.Add(new Diagnosis(
                 culprit, isInbound ? Sickness.PortUnreachable : Sickness.LinkBroken, impact, IsAnyConfirmed(explained),
                 isInbound ? DescribeClosedPort(culprit, explained.Select(static link => link.From), explained[0].Link)
-                : DescribeBroken(culprit, explained)));
+                : DescribeBroken(culprit, explained))
+            {
+                Peers = explained.ConvertAll(link => link.OtherEnd(culprit)),
+            });
         }
     }
 
@@ -60,7 +63,10 @@ internal static class LinkSymptoms
             found.Add(new Diagnosis(
                 culprit, Sickness.LinkLossy, Impact.Degrades, IsAnyConfirmed(explained),
                 Invariant($"The network between node {culprit} and {NamePeers(culprit, explained)} loses packets or flaps: ")
-                + Invariant($"{latePercent} % of the recent probes were late.")));
+                + Invariant($"{latePercent} % of the recent probes were late."))
+            {
+                Peers = explained.ConvertAll(link => link.OtherEnd(culprit)),
+            });
         }
     }
 

@@ -37,12 +37,19 @@ internal abstract class BrokerRequests<TKey, TItem, TResult>(BrokerLinks node, P
         SendNext(link);
     }
 
-    /// <summary>Lets the requests fail whose broker is fenced or has another address.</summary>
+    /// <summary>
+    /// Lets the requests fail whose broker is fenced or has another address. So do those from or to a sick broker: they may hang until
+    /// their timeout, while the metadata has just named other leaders. Called when brokers or partitions have changed.
+    /// </summary>
     public void DropStaleLinks()
     {
+        BrokerView view = node.View.Current;
         foreach ((int broker, Link link) in _links.ToArray())
         {
-            if (AddressOf(broker) is { } address && address.Host == link.Connection.Host && address.Port == link.Connection.Port) continue;
+            bool isCurrent =
+                AddressOf(broker) is { } address && address.Host == link.Connection.Host && address.Port == link.Connection.Port;
+            bool isSick = view.Demoted.Sick.Contains(broker) || view.Demoted.Sick.Contains(view.NodeId);
+            if (isCurrent && !isSick) continue;
             _links.Remove(broker);
             link.Connection.Abandon();
         }

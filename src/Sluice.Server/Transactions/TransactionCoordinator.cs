@@ -15,6 +15,7 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
 {
     private Dictionary<ProcessorLoop, LoopTransactions> _byLoop = [];
     private ClusterImage? _brokers;
+    private TopicsImage? _topics;
 
     public TransactionServices Node => node;
 
@@ -39,8 +40,9 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
     /// <summary>Ends the waits for brokers that are gone. Called on the replica lane, after requests can see the image.</summary>
     public void OnImageApplied(MetadataImage image)
     {
-        if (ReferenceEquals(_brokers, image.Cluster) || image.Topics.Find(InternalTopics.Transactions) is null) return;
-        _brokers = image.Cluster;
+        if (image.Topics.Find(InternalTopics.Transactions) is null) return;
+        if (ReferenceEquals(_topics, image.Topics) && ReferenceEquals(_brokers, image.Cluster)) return;
+        (_topics, _brokers) = (image.Topics, image.Cluster);
         foreach (LoopShards shards in Loops) shards.Lane.Post(_ => Of(shards.Loop).OnBrokersChanged());
     }
 

@@ -31,6 +31,7 @@ internal sealed class ExchangeLink(
     private readonly Queue<long> _roundTripsMs = new();
     private TickWindow _lateTicks;
     private Instant? _sentAt; // of the probe that is under way
+    private Instant? _writtenAt; // later than that if it has waited for a login, which says nothing about the network
     private int _ticksSinceSent;
     private bool _wasAnsweredInTick = true;
     private bool _wasLateInTick;
@@ -71,7 +72,7 @@ internal sealed class ExchangeLink(
         if (!_wasAnsweredInTick) OnSilentTick();
         if (_sentAt is not null && _ticksSinceSent >= HangingTicks) (_hasHung, HasEnded) = (true, false);
 
-        bool isWaitingLong = _sentAt is { } sentAt && IsLate(lane.Now.MsSince(sentAt));
+        bool isWaitingLong = _writtenAt is { } writtenAt && IsLate(lane.Now.MsSince(writtenAt));
         if (HasAnswered) _lateTicks.Add(_wasLateInTick || isWaitingLong);
         BehindTicks = _oldestUnapplied is null ? 0 : BehindTicks + 1;
         _wasAnsweredInTick = _wasLateInTick = false;
@@ -106,6 +107,7 @@ internal sealed class ExchangeLink(
 
     private DescribeClusterRequest CreateRequest(short version)
     {
+        _writtenAt = lane.Now;
         var request = new DescribeClusterRequest { Vitals = ownVitals() };
         if (Target.Kind == LinkKind.Controller && version > 0) request.EndpointType = ControllerEndpoints;
         return request;
@@ -113,8 +115,8 @@ internal sealed class ExchangeLink(
 
     private void OnResponse(DescribeClusterResponse? response)
     {
-        Instant sentAt = _sentAt!.Value;
-        _sentAt = null;
+        Instant sentAt = _writtenAt ?? _sentAt!.Value;
+        _sentAt = _writtenAt = null;
         if (response is null)
         {
             HasEnded = connection.IsRefused && !_hasHung;

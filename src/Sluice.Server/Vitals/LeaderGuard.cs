@@ -2,6 +2,7 @@ using Sluice.Base;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
+using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 
@@ -17,6 +18,8 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
     private const int StaleTicks = 2;
 
     private (TopicsImage Topics, HashSet<int> Brokers)? _partners;
+    private bool _isSuspected;
+    private bool _doesWriteHang;
     private bool _hasReleasedWaiters;
 
     /// <summary>Why the broker refuses its clients, or null if it serves them.</summary>
@@ -30,10 +33,16 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
 
     private int NodeId => services.Settings.NodeId;
 
+    /// <summary>Takes this node's own vitals, and its verdict on them. Called for each tick.</summary>
+    public void OnJudged(NodeVitals own, HealthVerdict verdict)
+    {
+        _isSuspected = verdict.Stopping.Contains(NodeId);
+        _doesWriteHang = own.Disks.Exists(static disk =>
+            (IoKind)disk.IoKind is IoKind.Write or IoKind.FlushBeforeAck && disk.UnfinishedMs >= HealthLimits.SuspectMs);
+    }
+
     /// <summary>Called for each tick and each response to a probe.</summary>
-    /// <param name="doesWriteHang">True if a write or a flush that producers wait for has stalled on this node.</param>
-    /// <param name="now">The time.</param>
-    public void Check(bool doesWriteHang, Instant now)
+    public void Check(Instant now)
     {
         BrokerView view = services.View.Current;
         foreach (ExchangeLink link in links.Exchanges) link.OnApplied(view.Image.Provenance.Offset);
@@ -43,7 +52,10 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
         List<PeerContact> brokers = ContactsOf(LinkKind.Broker);
         List<PeerContact> voters = ContactsOf(LinkKind.Controller);
         if (services.Metadata.Voters.Find(NodeId) is not null) voters.Add(new PeerContact(NodeId, now, IsSilent: false));
-        services.Standing.SetLeaseEnd(isOn ? LeaseRules.FindLeaseEnd(voters, brokers) : Instant.Never);
+
+        // A leader that is about to be demoted would acknowledge records that its successor never gets.
+        Instant leaseEnd = _isSuspected && brokers.Count > 0 ? default : LeaseRules.FindLeaseEnd(voters, brokers);
+        services.Standing.SetLeaseEnd(isOn ? leaseEnd : Instant.Never);
 
         IsIsolated = LeaseRules.IsIsolated(voters, brokers, id => FindPartners(view.Image.Topics).Contains(id));
         bool wasRefusing = Refusal is not null;
@@ -51,16 +63,16 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
         services.Standing.IsRefusingClients = Refusal is not null;
 
         bool hasLostRoles = isOn && (view.Demoted.Contains(NodeId) || !view.Image.Cluster.IsAlive(NodeId));
-        ReleaseClients(hasLostRoles, doesWriteHang, beginsToRefuse: Refusal is not null && !wasRefusing);
+        ReleaseClients(hasLostRoles, beginsToRefuse: Refusal is not null && !wasRefusing);
     }
 
     /// <summary>
     /// A broker that knows of its demotion tells new requests where to go. But requests that wait behind a write that hangs, or on a loop
     /// that hangs, never get that far.
     /// </summary>
-    private void ReleaseClients(bool hasLostRoles, bool doesWriteHang, bool beginsToRefuse)
+    private void ReleaseClients(bool hasLostRoles, bool beginsToRefuse)
     {
-        bool isStuck = hasLostRoles && (doesWriteHang || loops.Any(static watched => watched.Loop.IsStalled));
+        bool isStuck = hasLostRoles && (_doesWriteHang || loops.Any(static watched => watched.Loop.IsStalled));
         bool mustRelease = beginsToRefuse || (isStuck && !_hasReleasedWaiters);
         _hasReleasedWaiters = isStuck;
         foreach ((ProcessorLoop loop, LanePulse pulse) in loops)

@@ -27,7 +27,6 @@ internal sealed class VitalsMonitor : ILaneOwner
     private OwnVitals? _own;
     private LeaderGuard? _guard;
     private Instant _tickDue;
-    private bool _doesWriteHang;
     private volatile byte[] _encoded = [];
 
     public VitalsMonitor(VitalsServices services, Action<Lane, Exception> fault)
@@ -102,11 +101,9 @@ internal sealed class VitalsMonitor : ILaneOwner
 
         _peers.EndTick(image, _services.Metadata.Voters);
         _peers.Add(own, image, _services.Metadata.Voters);
-        _doesWriteHang = own.Disks.Exists(static disk =>
-            (IoKind)disk.IoKind is IoKind.Write or IoKind.FlushBeforeAck && disk.UnfinishedMs >= HealthLimits.SuspectMs);
-        CheckRoles();
-
         HealthVerdict verdict = HealthVerdict.Judge(Survey(image));
+        _guard?.OnJudged(own, verdict);
+        _guard?.Check(lane.Now);
         _services.Metadata.OnHealthVerdict(verdict);
         Publish(verdict, lane.Now);
     }
@@ -117,15 +114,13 @@ internal sealed class VitalsMonitor : ILaneOwner
 
         // A node that starts with a wrong clock must know that before it loads its groups and transactions.
         if (_services.Standing.AgreedLeadMs is null) _own!.CompareClocks(Lane.Now, Lane.NowMs);
-        CheckRoles();
+        _guard?.Check(Lane.Now);
     }
 
     private void Add(NodeVitals vitals)
     {
         if (vitals.NodeId != _services.Settings.NodeId) _peers.Add(vitals, _services.Metadata.Image, _services.Metadata.Voters);
     }
-
-    private void CheckRoles() => _guard?.Check(_doesWriteHang, Lane.Now);
 
     private HealthSurvey Survey(MetadataImage image)
     {

@@ -28,6 +28,16 @@ public sealed class DemotionTests
     }
 
     [Fact]
+    public void After_a_cut_link_the_follower_leads_that_could_still_fetch()
+    {
+        _cluster.Assign("cut", [3, 2, 1]);
+
+        Decide(Healthy().Silent(2, 3).Silent(3, 2));
+
+        Assert.Equal(["1: 2,1"], Describe("cut"));
+    }
+
+    [Fact]
     public void A_demotion_never_takes_an_ISR_below_its_minimum_nor_the_only_leader()
     {
         _cluster.Assign("pair", [2, 1]);

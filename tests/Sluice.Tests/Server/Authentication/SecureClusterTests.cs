@@ -52,7 +52,7 @@ public sealed class SecureClusterTests
         cluster.Log.Clear();
         cluster.RunUntil(static () => false, maxMs: 15_000);
         Dictionary<string, double> metrics = cluster.Members[3].Metrics();
-        double connectionsOfNodes = metrics.Sum("metrics_connection_count") - 1;
+        double connectionsOfNodes = metrics.Sum("connection_count") - 1;
         Assert.InRange(metrics.Sum("successful_reauthentication_total"), 4, maxRenewalsOfConnection * connectionsOfNodes);
         Assert.Equal(0, metrics.Sum("connection_close_total"));
         Assert.Empty(cluster.Log.Lines);

@@ -34,6 +34,31 @@ public sealed class TransactionFailoverTests
         void Commit() => Assert.Equal(ErrorCode.None, LeaderOf(InternalTopics.Transactions, 0).Connect().Ask(producer.End(true)));
     }
 
+    [Fact]
+    public void A_marker_that_waits_for_a_sick_leader_goes_to_its_successor_within_seconds()
+    {
+        SteppedClient admin = _cluster.Members[0].Connect();
+        admin.CreateTopic("t", 3, replicas: 3);
+        admin.CreateTransactionTopic();
+        Pass(2000);
+        SteppedMember coordinator = LeaderOf(InternalTopics.Transactions, 0);
+        SteppedMember sick = _cluster.Members.First(member => member != coordinator);
+        int partition = Enumerable.Range(0, 3).First(index => LeaderOf("t", index) == sick);
+        TransactionRequests producer = coordinator.Connect().InitTransactions();
+        Assert.Equal(ErrorCode.None, sick.Connect().Ask(producer.Produce("t", partition, 0, "a")));
+
+        // The link fails just when the decision is committed, so the marker is lost on it.
+        bool isCut = false;
+        _cluster.Links.Stall(coordinator.Host, sick.Host, _ => isCut |= IsDecided(), milliseconds: 60_000);
+        Assert.Equal(ErrorCode.None, coordinator.Connect().Ask(producer.End(true)));
+        Pass(6000);
+
+        Assert.Equal(["a"], LeaderOf("t", partition).Connect().ReadCommitted("t", partition));
+
+        bool IsDecided() => coordinator.Broker!.View.Topics.Find(InternalTopics.Transactions)![0]!.Log is { } log
+            && log.LogEndOffset >= 3 && log.HighWatermark == log.LogEndOffset;
+    }
+
     private void Pass(int ms) => _cluster.Scheduler.RunFor(ms, int.MaxValue);
 
     private SteppedMember LeaderOf(string topic, int index) =>
