@@ -31,6 +31,9 @@ public sealed class SteppingProcess : IScheduler
     /// <summary>True for the names of its lanes that do not run for now. Null when there are none.</summary>
     public Func<string, bool>? Held { get; set; }
 
+    /// <summary>Runs each step of its lanes, so that a simulation can suspend a step. Null if they are simply called.</summary>
+    internal Action<Lane, Action>? RunStep { get; set; }
+
     /// <summary>Sets its wall clock ahead of the right time, and lets it run at another speed: 1 is right, and 0 stands still.</summary>
     public void SetWallClock(TimeSpan error, double rate) => _clock.Set(error, rate);
 

@@ -123,7 +123,8 @@ public sealed class SteppingScheduler : IScheduler
         try
         {
             Trace(chosen, LaneEventKind.Step, 0);
-            chosen.Step();
+            if (chosen.Process?.RunStep is { } runStep) runStep(chosen, chosen.Step);
+            else chosen.Step();
         }
         finally
         {
@@ -173,6 +174,21 @@ public sealed class SteppingScheduler : IScheduler
         }
 
         return false;
+    }
+
+    /// <summary>Runs the rest of a step that <see cref="SteppingProcess.RunStep"/> has suspended.</summary>
+    internal void RunAs(Lane lane, Action rest)
+    {
+        SteppingLane? interrupted = Current;
+        Current = (SteppingLane)lane;
+        try
+        {
+            rest();
+        }
+        finally
+        {
+            Current = interrupted;
+        }
     }
 
     internal void Trace(SteppingLane lane, LaneEventKind kind, long detail)

@@ -120,7 +120,7 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
     private static PartitionImage? StateOn(SteppedMember member, ClusterPartition partition) =>
         member.Broker?.View.Image.Topics.Find(partition.Topic)?.Partition(partition.Index);
 
-    private static Partition? Find(SteppedMember member, ClusterPartition partition) =>
+    public static Partition? Find(SteppedMember member, ClusterPartition partition) =>
         member.Broker?.View.Topics.Find(partition.Topic) is { } topic && topic.Has(partition.Index) ? topic[partition.Index] : null;
 
     private static string Describe(PartitionLog log, long start)

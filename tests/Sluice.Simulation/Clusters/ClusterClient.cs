@@ -13,11 +13,13 @@ namespace Sluice.Simulation.Clusters;
 /// </summary>
 internal abstract class ClusterClient(ClusterWorld world, string name)
 {
-    private readonly int _patienceMs = 200 + world.Random.NextInt(world.Random.NextInt(3) == 0 ? 5000 : 1000);
     private SteppedClient? _connection;
     private SteppedMember? _to;
     private Func<bool>? _tryComplete;
     private long _activeMs; // when bytes were sent or received last
+
+    /// <summary>How long it waits for a response. Most clients give up far sooner than real ones.</summary>
+    public int PatienceMs { get; init; } = 200 + world.Random.NextInt(world.Random.NextInt(3) == 0 ? 5000 : 1000);
 
     protected ClusterWorld World => world;
 
@@ -31,7 +33,7 @@ internal abstract class ClusterClient(ClusterWorld world, string name)
             if (_connection!.Pump()) _activeMs = world.Cluster.NowMs;
             if (!tryComplete())
             {
-                if (!_connection.IsClosed && world.Cluster.NowMs - _activeMs < _patienceMs) return;
+                if (!_connection.IsClosed && world.Cluster.NowMs - _activeMs < PatienceMs) return;
                 Disconnect();
                 OnNoResponse();
                 return;

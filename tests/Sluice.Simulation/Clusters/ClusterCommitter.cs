@@ -23,6 +23,9 @@ internal sealed class ClusterCommitter(ClusterWorld world, string name, ClusterP
     /// <summary>True if the offset was read in the end.</summary>
     public bool IsDone { get; private set; }
 
+    /// <summary>How many commits were acknowledged.</summary>
+    public int Commits { get; private set; }
+
     /// <summary>Commits no more, and reads the offset.</summary>
     public void BeginLast() => _isEnding = true;
 
@@ -54,6 +57,7 @@ internal sealed class ClusterCommitter(ClusterWorld world, string name, ClusterP
             World.Trace.Add($"{Name} commits {value} on {coordinator.Id}: {(ErrorCode)error}");
             if (IsElsewhere(error)) return;
             _register.Acknowledged(value);
+            Commits++;
             World.Tally.Count(Counter.CommittedOffsets);
         });
     }

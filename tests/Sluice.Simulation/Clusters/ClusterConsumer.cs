@@ -33,6 +33,9 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
         Leader = broker;
     }
 
+    /// <summary>The offset of the next record to read.</summary>
+    public long Position => _next;
+
     /// <summary>True if it has read everything that clients know of.</summary>
     public bool HasReadAll => _next == Partition.Model.End;
 

@@ -32,6 +32,11 @@ internal sealed class ClusterProducer(ClusterWorld world, string name, int write
     /// <summary>True if the first batch may fill most of a segment.</summary>
     public bool BeginsLarge { get; init; }
 
+    /// <summary>How long a leader may wait for its followers.</summary>
+    public int TimeoutMs { get; init; } = 2000;
+
+    public int AcknowledgedRecords => _sequence;
+
     /// <summary>True if everything is acknowledged, and nothing more follows.</summary>
     public bool IsDone { get; private set; }
 
@@ -49,7 +54,8 @@ internal sealed class ClusterProducer(ClusterWorld world, string name, int write
         }
         if (_ids is null) CreateBatch();
         Ask<ProduceResponse>(
-            leader, ApiKey.Produce, ProduceVersion, SteppedRequests.ProduceOf(Partition.Topic, Partition.Index, _batch, timeoutMs: 2000),
+            leader, ApiKey.Produce, ProduceVersion,
+            SteppedRequests.ProduceOf(Partition.Topic, Partition.Index, _batch, timeoutMs: TimeoutMs),
             response => OnResponse(response.Responses[0].PartitionResponses[0]));
     }
 

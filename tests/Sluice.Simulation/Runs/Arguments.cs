@@ -3,6 +3,7 @@ using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Damage;
 using Sluice.Simulation.Quorums;
 using Sluice.Simulation.Shares;
+using Sluice.Simulation.SickNodes;
 using Sluice.Simulation.Transactions;
 
 namespace Sluice.Simulation.Runs;
@@ -26,6 +27,7 @@ internal sealed record Arguments
         --shares          simulate only share groups, on one node or on several
         --tiering         simulate a cluster whose topics use tiered storage
         --balancing       simulate a cluster whose controller moves replicas by itself
+        --sick            simulate a cluster in which one node at a time has a sick disk, link or clock
         """;
 
     public ulong? Seed { get; init; }
@@ -63,6 +65,7 @@ internal sealed record Arguments
         "--tiering" => ClusterSimulation.Run(seed, isTraced, isWindows, isTiered: true),
         "--balancing" => ClusterSimulation.Run(seed, isTraced, isWindows, isBalanced: true),
         "--shares" => ShareSimulation.Run(seed, isTraced, isWindows),
+        "--sick" => SickSimulation.Run(seed, isTraced),
         _ => Simulation.Run(seed, HardFaults, isTraced, isWindows),
     };
 
@@ -121,7 +124,7 @@ internal sealed record Arguments
     {
         "--quiet" => this with { IsQuiet = true },
         "--windows" => this with { ForcesWindows = true },
-        "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" or "--balancing" =>
+        "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" or "--balancing" or "--sick" =>
             this with { Kind = word },
         _ => null,
     };

@@ -68,6 +68,7 @@ internal enum Counter
     ControllerChanges,
     ThrottledResponses,
     RunsWithNodeAway,
+    Demotions,
     Truncations,
     IsrChanges,
     OutrunFollowers,

@@ -9,6 +9,7 @@ internal enum FaultKind
     DiskError,
     FullDisk,
     DiskStall,
+    HungDisk,
     FailedDirectory,
     ForeignFolder,
     LostFile,

@@ -1,0 +1,58 @@
+using Sluice.Base;
+using Sluice.Base.Transports.Memory;
+using Sluice.Server.Settings;
+using Sluice.Stepped;
+
+namespace Sluice.Simulation.SickNodes;
+
+/// <summary>
+/// The nodes of a run with sick nodes. Unlike in other runs, timeouts and sizes keep their defaults, because the limits on waiting are
+/// promised only for those.
+/// </summary>
+internal sealed class SickPlan
+{
+    public const string DataDirectory = "/data";
+
+    private const int SeparateControllers = 3;
+
+    private readonly bool _hasSeparateControllers;
+
+    public SickPlan(Prng random)
+    {
+        Brokers = 3 + random.NextInt(3);
+        _hasSeparateControllers = random.NextInt(3) == 0;
+        IsDynamic = random.NextInt(2) == 0;
+        Options = new ClusterOptions
+        {
+            InterleaveOneIn = random.NextInt(4) == 0 ? 100 : 0,
+            Network = new MemoryNetworkSettings(CanSendFile: random.NextInt(2) == 0),
+        };
+        Settings =
+        [
+            ("min.insync.replicas", "2"), ("default.replication.factor", "3"), ("offsets.topic.num.partitions", $"{Brokers}"),
+            ("sluice.demotion.hold.ms", $"{1000 + random.NextInt(5000)}"),
+            ("sluice.log.flush.before.ack", random.NextInt(3) == 0 ? "true" : "false"),
+            ("log.dirs", random.NextInt(2) == 0 ? DataDirectory : $"{DataDirectory},/more"),
+            ("metadata.log.dir", random.NextInt(2) == 0 ? DataDirectory : "/metadata"),
+            ("log.roll.ms", $"{2000 + random.NextInt(60_000)}"),
+
+            // A wrong clock gets many chances to expire something.
+            ("log.initial.task.delay.ms", "1"), ("log.retention.check.interval.ms", $"{200 + random.NextInt(2000)}"),
+            ("offsets.retention.check.interval.ms", $"{200 + random.NextInt(2000)}"),
+            ("producer.id.expiration.check.interval.ms", $"{200 + random.NextInt(2000)}"),
+        ];
+    }
+
+    public int Brokers { get; }
+
+    public int Nodes => Brokers + (_hasSeparateControllers ? SeparateControllers : 0);
+
+    public bool IsDynamic { get; }
+
+    public ClusterOptions Options { get; }
+
+    public IReadOnlyList<(string Name, string Value)> Settings { get; }
+
+    public ProcessRoles RolesOf(int id) => !_hasSeparateControllers ? ProcessRoles.Broker | ProcessRoles.Controller
+        : id <= Brokers ? ProcessRoles.Broker : ProcessRoles.Controller;
+}
