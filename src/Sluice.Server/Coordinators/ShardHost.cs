@@ -157,7 +157,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         var decision = new Decision
         {
             Now = _lane.Now,
-            NowMs = _services.Standing.ExpiryTimeMs(_lane.Now, _lane.NowMs),
+            NowMs = _services.Standing.AgreedTimeMs(_lane.Now, _lane.NowMs),
             Random = _services.Random,
             Cluster = _services.Cluster(),
         };

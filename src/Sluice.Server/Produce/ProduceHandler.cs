@@ -59,12 +59,14 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
     /// <summary>Checks the batches. Returns false if the pool does it, because it would keep the loop busy for too long.</summary>
     private bool TryCheckBatches(ProduceOperation operation, LoopState loop)
     {
-        long nowMs = operation.Context.Loop.Lane.NowMs;
+        long nowMs = AgreedTimeMs(operation.Context.Loop.Lane);
         if (BatchPreparer.TryCheckOnLoop(operation, nowMs, loop)) return true;
         operation.Context.Mute(); // so that a later request can't overtake this one
         pool.Run(new PooledCheck(this, operation, loop, pool, nowMs));
         return false;
     }
+
+    private long AgreedTimeMs(Lane lane) => seams.Standing.AgreedTimeMs(lane.Now, lane.NowMs);
 
     /// <summary>With an error in place of this, later batches of the producer could overtake those of the request.</summary>
     private static void CloseForMemory(ProduceOperation operation)
@@ -85,7 +87,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
         schemas.Wait ??= new SchemaWait(operation.Context, schemas, _schemas, () =>
         {
             operation.CheckedSlots = 0;
-            pool.Run(new PooledCheck(this, operation, loop, pool, operation.Context.Loop.Lane.NowMs));
+            pool.Run(new PooledCheck(this, operation, loop, pool, AgreedTimeMs(operation.Context.Loop.Lane)));
         });
         schemas.Wait.BeginRound();
     }

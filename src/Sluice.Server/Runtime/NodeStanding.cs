@@ -45,10 +45,16 @@ internal sealed class NodeStanding
     public bool HasLease(Instant now) => now.Nanoseconds < Volatile.Read(ref _leaseEndNs);
 
     /// <summary>Returns the wall-clock time by which things expire: this node's own, unless that is ahead of the majority.</summary>
-    public long ExpiryTimeMs(Instant now, long nowMs)
+    public long ExpiryTimeMs(Instant now, long nowMs) => Math.Min(nowMs, AgreedTimeMs(now, nowMs));
+
+    /// <summary>
+    /// Returns this node's wall-clock time, or that of the majority if they disagree. It is for times that are stored or compared with a
+    /// client's: by a clock that is behind, honest timestamps lie in the future, and what is stored now would soon expire elsewhere.
+    /// </summary>
+    public long AgreedTimeMs(Instant now, long nowMs)
     {
         if (AgreedLeadMs is not { } leadMs) return nowMs;
         long agreedMs = now.Milliseconds + leadMs;
-        return nowMs > agreedMs && !ClockVote.Agree(nowMs, agreedMs) ? agreedMs : nowMs;
+        return ClockVote.Agree(nowMs, agreedMs) ? nowMs : agreedMs;
     }
 }
