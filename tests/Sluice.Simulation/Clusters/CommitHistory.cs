@@ -14,23 +14,41 @@ namespace Sluice.Simulation.Clusters;
 internal static class CommitHistory
 {
     private const string Topic = "__consumer_offsets";
+    private const long ToleranceMs = 60_000;
 
     public static void Check(ClusterWorld world, IReadOnlyCollection<string> groups)
+    {
+        var owners = groups.ToDictionary(static group => group, static _ => new OwnerModel());
+        Read(world, (key, value) =>
+        {
+            if (!owners.TryGetValue(key.Group, out OwnerModel? model)) return;
+            model.CheckCommitted(key.Partition, value.Metadata, value.Offset);
+            model.Committed(key.Partition, value.Metadata, value.Offset);
+        });
+    }
+
+    /// <summary>A commit with a wrong time would expire too early, or never, on whichever broker coordinates its group later.</summary>
+    public static void CheckTimes(ClusterWorld world, long firstMs) => Read(world, (key, value) =>
+    {
+        if (value.CommitTimestamp >= firstMs - ToleranceMs && value.CommitTimestamp <= world.Cluster.NowMs + ToleranceMs) return;
+        throw new ViolationException("wrong-time", $"{key.Group} has committed {value.Offset} at {value.CommitTimestamp}");
+    });
+
+    private static void Read(ClusterWorld world, Action<OffsetCommitKey, OffsetCommitValue> onCommit)
     {
         int partitions = world.Brokers[0].Broker!.View.Topics.Find(Topic)?.PartitionCount ?? 0;
         for (int i = 0; i < partitions; i++)
         {
             PartitionLog? log = world.Brokers.Select(broker => Find(broker, i)).MaxBy(static log => log?.HighWatermark ?? -1);
-            if (log is not null) Check(log, groups);
+            if (log is not null) Read(log, onCommit);
         }
     }
 
     private static PartitionLog? Find(SteppedMember broker, int partition) =>
         broker.Broker!.View.Topics.Find(Topic) is { } topic && topic.Has(partition) ? topic[partition]?.Log : null;
 
-    private static void Check(PartitionLog log, IReadOnlyCollection<string> groups)
+    private static void Read(PartitionLog log, Action<OffsetCommitKey, OffsetCommitValue> onCommit)
     {
-        var owners = groups.ToDictionary(static group => group, static _ => new OwnerModel());
         using LogReplay replay = log.Replay();
         while (replay.MoveNext())
         {
@@ -41,10 +59,7 @@ internal static class CommitHistory
             {
                 bool isKnown = CoordinatorRecordCodec.Groups.TryRead(
                     reader.Key, reader.Value, reader.ValueIsNull, out CoordinatorRecord record);
-                if (!isKnown || record is not { Key: OffsetCommitKey key, Value: OffsetCommitValue value }) continue;
-                if (!owners.TryGetValue(key.Group, out OwnerModel? model)) continue;
-                model.CheckCommitted(key.Partition, value.Metadata, value.Offset);
-                model.Committed(key.Partition, value.Metadata, value.Offset);
+                if (isKnown && record is { Key: OffsetCommitKey key, Value: OffsetCommitValue value }) onCommit(key, value);
             }
         }
 

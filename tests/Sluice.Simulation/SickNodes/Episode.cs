@@ -36,6 +36,8 @@ internal sealed class Episode : IDisposable
     /// <summary>The nodes that may be blamed: the sick one, and of a single link also the other end.</summary>
     public List<int> Culprits { get; }
 
+    public bool HasWrongClock { get; private set; }
+
     private long NowMs => _world.Cluster.Time.Now.Nanoseconds / 1_000_000;
 
     private IEnumerable<SteppedMember> Others => _world.Cluster.Members.Where(member => member != _sick);
@@ -112,6 +114,7 @@ internal sealed class Episode : IDisposable
     private string SetClock(Prng random)
     {
         int seconds = random.NextInt(3) == 0 ? -TwoHoursS - random.NextInt(ThirtyDaysS) : ThirtyDaysS + random.NextInt(TenYearsS);
+        HasWrongClock = true;
         _world.Tally.Count(FaultKind.ClockJump);
         _sick.Process!.SetWallClock(TimeSpan.FromSeconds(seconds), rate: 1);
         return $"has a clock that is wrong by {TimeSpan.FromSeconds(seconds)}";

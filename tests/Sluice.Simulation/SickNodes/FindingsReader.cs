@@ -14,11 +14,11 @@ internal sealed class FindingsReader(ClusterWorld world, SteppedMember broker) :
 
     public SteppedMember Broker => broker;
 
-    /// <summary>The problems in its last response.</summary>
-    public IReadOnlyList<DescribeClusterResponseFinding> Problems { get; private set; } = [];
+    /// <summary>The problems and warnings in its last response.</summary>
+    public IReadOnlyList<DescribeClusterResponseFinding> Findings { get; private set; } = [];
 
     public override string ToString() =>
-        $"broker {broker.Id} finds [{string.Join(' ', Problems.Select(static problem => $"{problem.Kind}: {problem.Cause}"))}]";
+        $"broker {broker.Id} finds [{string.Join(' ', Findings.Select(static finding => $"{finding.Kind}: {finding.Cause}"))}]";
 
     protected override void Act()
     {
@@ -27,7 +27,7 @@ internal sealed class FindingsReader(ClusterWorld world, SteppedMember broker) :
         Ask<DescribeClusterResponse>(broker, ApiKey.DescribeCluster, 2, new DescribeClusterRequest { IncludeFindings = true }, response =>
         {
             string before = ToString();
-            Problems = [.. response.Findings?.Where(static finding => finding.IsProblem) ?? []];
+            Findings = response.Findings ?? [];
             if (ToString() != before) World.Trace.Add($"{this}, at {World.Cluster.Time.Now.Nanoseconds / 1_000_000} ms");
         });
     }

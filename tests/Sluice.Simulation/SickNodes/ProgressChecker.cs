@@ -25,8 +25,8 @@ internal sealed class ProgressChecker(ClusterWorld world, IReadOnlyList<ClusterP
     /// <summary>True if each healthy broker has named the sick node.</summary>
     public bool IsNamed => _unaware.Count == 0;
 
-    /// <summary>True if no broker is demoted or reports a problem.</summary>
-    public bool IsQuiet => Demoted.IsEmpty && _readers.All(static reader => reader.Problems.Count == 0);
+    /// <summary>True if no broker is demoted or has a finding.</summary>
+    public bool IsQuiet => Demoted.IsEmpty && _readers.All(static reader => reader.Findings.Count == 0);
 
     private DemotedBrokers Demoted => DemotedBrokers.Of(world.NewestImage!.Configs);
 
@@ -77,8 +77,8 @@ internal sealed class ProgressChecker(ClusterWorld world, IReadOnlyList<ClusterP
         foreach (FindingsReader reader in _readers)
         {
             reader.Turn();
-            if (!IsInnocent(reader.Broker.Id) || reader.Problems.Count == 0) continue;
-            if (reader.Problems.FirstOrDefault(problem => IsInnocent(problem.NodeId)) is { } wrong)
+            if (!IsInnocent(reader.Broker.Id) || reader.Findings.Count == 0) continue;
+            if (reader.Findings.FirstOrDefault(finding => IsInnocent(finding.NodeId)) is { } wrong)
                 throw Violation("innocent-named", $"broker {reader.Broker.Id} blames node {wrong.NodeId}");
             _unaware.Remove(reader);
         }

@@ -66,6 +66,7 @@ internal sealed class SickSimulation
 
     private void Play(Prng random)
     {
+        long firstMs = NowMs;
         Start();
         for (int left = Episodes; left > 0; left--)
         {
@@ -75,7 +76,9 @@ internal sealed class SickSimulation
 
             // Most episodes end soon after the limits have been met. Some outlast the sessions of brokers and the lag of followers.
             long endMs = NowMs + ProgressChecker.LongestWaitMs + 1000 + random.NextInt(random.NextInt(4) == 0 ? 40_000 : 4000);
-            StepUntil(() => NowMs >= endMs && _progress.IsNamed);
+            StepUntil(() => _progress.IsNamed);
+            if (episode.HasWrongClock) CommitHistory.CheckTimes(_world, firstMs); // before compaction removes the first commits
+            StepUntil(() => NowMs >= endMs);
             episode.Heal();
         }
         StepUntilHealthy(forMs: 1000);
