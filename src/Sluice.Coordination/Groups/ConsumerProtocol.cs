@@ -33,6 +33,13 @@ internal static class ConsumerProtocol
             : null;
     }
 
+    /// <summary>Returns the topics of an assignment by their names, or none if the bytes are something else.</summary>
+    public static List<ConsumerProtocolAssignmentTopicPartitions> ReadAssignedTopics(byte[] bytes)
+    {
+        var assignment = new ConsumerProtocolAssignment();
+        return TryRead(bytes, assignment) ? assignment.AssignedPartitions : [];
+    }
+
     /// <summary>Returns true if the leader's assignor tells the member something besides its partitions.</summary>
     public static bool HasUserData(byte[] bytes)
     {

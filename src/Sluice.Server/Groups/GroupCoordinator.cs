@@ -43,7 +43,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
         for (int i = 0; i < Loops.Length; i++)
         {
             int index = i;
-            Loops[i].Lane.Post(new GroupWalk(Loops[i].Hosts.Values, reading =>
+            Loops[i].Lane.Post(new GroupWalk(Loops[i].Hosts.Values, Services.Cluster(), reading =>
             {
                 reading.GroupShards = CountShards(index);
                 onRead(index, reading);

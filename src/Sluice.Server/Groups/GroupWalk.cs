@@ -1,6 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Offsets;
+using Sluice.Coordination.Shards;
 using Sluice.Server.Coordinators;
 
 namespace Sluice.Server.Groups;
@@ -10,8 +11,10 @@ namespace Sluice.Server.Groups;
 /// work, and goes on. A group that is deleted meanwhile may still be in the result.
 /// </summary>
 /// <param name="hosts">The shards of the lane.</param>
+/// <param name="cluster">Knows the names of the topics.</param>
 /// <param name="onRead">Receives the result, on the lane.</param>
-internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts, Action<CoordinatorReading> onRead) : ILaneWork
+internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts, IClusterView cluster, Action<CoordinatorReading> onRead)
+    : ILaneWork
 {
     /// <summary>No monitoring system can use more series than this. The groups behind them are shown without their offsets.</summary>
     public const int MaxOffsets = 250_000;
@@ -36,8 +39,10 @@ internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts
             (GroupShard shard, Group group) = _groups[_next++];
             _offsets++;
             GroupOffset[]? offsets = _offsets < MaxOffsets && group.Id.Length <= MaxIdLength ? Copy(shard, group.Id) : null;
-            _offsets += offsets?.Length ?? 0;
-            _reading.Groups.Add(new GroupReading(group.Id, group.Type, group.StateName, group.MemberCount, offsets));
+            (string, int)[] uncommitted = offsets is null || group.IsEmpty ? [] : FindUncommitted(shard, group);
+            _offsets += (offsets?.Length ?? 0) + uncommitted.Length;
+            var reading = new GroupReading(group.Id, group.Type, group.StateName, group.MemberCount, offsets) { Uncommitted = uncommitted };
+            _reading.Groups.Add(reading);
         }
         if (_next < _groups.Count) lane.Post(this);
         else onRead(_reading);
@@ -52,6 +57,15 @@ internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts
             foreach (Group group in shard.Groups) groups.Add((shard, group));
         }
         return groups;
+    }
+
+    private (string Topic, int Partition)[] FindUncommitted(GroupShard shard, Group group)
+    {
+        shard.Offsets.TryFind(group.Id, out GroupOffsets? offsets);
+        return [.. HeldPartitions.Of(group, id => cluster.FindTopic(id)?.Name).Take(MaxOffsets - _offsets).Where(IsUncommitted).Distinct()];
+
+        bool IsUncommitted((string Topic, int Partition) held) =>
+            offsets is null || !offsets.TryFind(held.Topic, held.Partition, out CommittedOffset committed) || committed.Offset < 0;
     }
 
     private static GroupOffset[] Copy(GroupShard shard, string group)

@@ -29,7 +29,7 @@ internal sealed class EndSearch(MetricsReading reading, EndRequests requests, Ac
     public void Run(Lane lane)
     {
         if (_offsets is null) requests.DropStaleLinks();
-        _offsets ??= reading.Offsets.GetEnumerator();
+        _offsets ??= reading.Offsets.Concat(ListUncommitted()).GetEnumerator();
         for (int i = 0; i < OffsetsPerStep; i++)
         {
             if (!_offsets.MoveNext())
@@ -107,4 +107,8 @@ internal sealed class EndSearch(MetricsReading reading, EndRequests requests, Ac
     }
 
     private readonly record struct Question(TopicReading Topic, int Partition, int Attempt);
+
+    /// <summary>Their ends tell whether they are empty. The offset stands in for the commit that is missing.</summary>
+    private IEnumerable<(string Group, GroupOffset Offset)> ListUncommitted() => reading.Groups.SelectMany(
+        static group => group.Uncommitted, static (group, held) => (group.Id, new GroupOffset(held.Topic, held.Partition, Offset: 0)));
 }

@@ -37,7 +37,12 @@ internal static class ExporterMetrics
             static (_, offset) => offset.Offset),
         Sum("current_offset_sum", "The sum of the group's offsets in the topic.", static (_, offset) => offset.Offset),
         OfOffsets("lag", "Records that the group has not read yet.", LagOf),
-        Sum("lag_sum", "Records of the topic that the group has not read yet.", LagOf),
+        Sum("lag_sum", "Records of the topic that the group has not read yet.", LagOf, hidesUncertainZero: true),
+        MetricDefinition.Gauge("sluice_group_uncommitted_partitions",
+            "Partitions with records that a member holds without a committed offset. Their lag is unknown.", ["consumergroup", "topic"],
+            static reading => from @group in reading.Groups
+                              from topic in ListUncommitted(reading.Node, @group).CountBy(static topic => topic)
+                              select new Sample(topic.Value, @group.Id, topic.Key)),
     ];
 
     private static MetricDefinition Cluster(string name, string help, string[] labels, Func<NodeReading, IEnumerable<Sample>> read) =>
@@ -69,14 +74,26 @@ internal static class ExporterMetrics
         }
     }
 
-    /// <summary>A sum is left out if a part is unknown, because a smaller sum would end an alert.</summary>
-    private static MetricDefinition Sum(string name, string help, Func<NodeReading, GroupOffset, long?> read) => MetricDefinition.Gauge(
+    /// <summary>
+    /// A sum is left out if a part is unknown, because a smaller sum would end an alert. A partition without a commit has never been a
+    /// part of it, so that hides only a lag of 0, which would claim that the group has read everything.
+    /// </summary>
+    private static MetricDefinition Sum(
+        string name, string help, Func<NodeReading, GroupOffset, long?> read, bool hidesUncertainZero = false) => MetricDefinition.Gauge(
         "kafka_consumergroup_" + name, help + " Not for share groups.", ["consumergroup", "topic"],
         reading => from @group in reading.Groups
+                   let uncertain = hidesUncertainZero ? ListUncommitted(reading.Node, @group).ToHashSet() : []
                    from topic in (@group.Offsets ?? []).Where(static one => one.Offset >= 0).GroupBy(static one => one.Topic)
                    let sum = topic.Aggregate((double?)0, (total, offset) => total + read(reading.Node, offset))
-                   where sum is not null
+                   where sum is not null && !(sum == 0 && uncertain.Contains(topic.Key))
                    select new Sample(sum.Value, @group.Id, topic.Key));
+
+    /// <summary>Returns the topic of each partition that lacks a commit, unless it is known never to have had a record.</summary>
+    private static IEnumerable<string> ListUncommitted(NodeReading node, GroupReading group) =>
+        from held in @group.Uncommitted
+        let topic = node.Topics.GetValueOrDefault(held.Topic)
+        where topic is not null && (uint)held.Partition < topic.Partitions.Length && topic.FindEnd(held.Partition, node.View.NodeId) != 0
+        select held.Topic;
 
     private static IEnumerable<BrokerImage> Brokers(NodeReading node) =>
         node.View.Image.Cluster.Brokers.Values.Where(static broker => !broker.Fenced);

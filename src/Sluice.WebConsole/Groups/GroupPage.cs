@@ -15,10 +15,11 @@ internal sealed record GroupPage(
         ILookup<TopicPartition, string> owners = description.Members
             .SelectMany(static member => member.Partitions, static (member, partition) => (partition, member.Id))
             .ToLookup(static one => one.partition, static one => one.Id);
+        HashSet<TopicPartition> uncommitted = [.. watched.Uncommitted];
         IEnumerable<Member> members =
             from one in description.Members
             let lags = one.Partitions.Select(partition => watched.Find(partition)?.Lag)
-            let lag = lags.Any(static known => known is not null) ? lags.Sum() : null
+            let lag = lags.Any(static known => known is not null) && !one.Partitions.Any(uncommitted.Contains) ? lags.Sum() : null
             select new Member(one.Id, one.InstanceId, one.ClientId, one.Host.TrimStart('/'), one.Partitions.Count, lag)
             {
                 Process = one.Streams?.ProcessId,

@@ -29,7 +29,7 @@ internal static class GroupsApi
         "state" => static row => (int)Enum.Parse<GroupState>(row.State),
         "members" => static row => row.Members,
         "topics" => static row => row.Topics,
-        "lag" => static row => row.Lag,
+        "lag" => static row => row.Lag ?? row.LagAtLeast,
         "lagSeconds" => static row => row.LagSeconds,
         _ => null,
     };
@@ -43,6 +43,7 @@ internal static class GroupsApi
         GroupDescription description =
             await reading.FindAsync("the group", limit => call.Admin.DescribeGroupsAsync([name], limit)) ?? throw reading.CreateProblem();
         (WatchedGroup group, IEnumerable<TopicPartition> known) = await ReadOffsetsAsync(description, reading);
+        group = group.WithMembers(description.Members);
         TopicPartition[] partitions = [.. known.Union(description.Members.SelectMany(static one => one.Partitions)).Order()];
         TopicReader topics = await reading.ReadTopicsAsync(partitions.Select(static one => one.Topic));
         await new GroupReader(reading, snapshot, call.Watch.Ends).MeasureAsync([group], topics);

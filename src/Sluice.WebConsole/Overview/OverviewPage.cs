@@ -35,7 +35,8 @@ internal sealed class OverviewPage(ClusterSnapshot snapshot, Histories histories
         .Where(static topic => topic.RecordsPerSecond > 0).OrderByDescending(static topic => topic.RecordsPerSecond).Take(MostRows);
 
     public IEnumerable<GroupRow> LaggingGroups => snapshot.GroupRows
-        .Where(static group => group.Lag > 0).OrderByDescending(static group => group.Lag).Take(MostRows).Select(histories.AddTrend);
+        .Where(static group => group.Lag > 0 || group.LagAtLeast is not null)
+        .OrderByDescending(static group => group.KnownLag).Take(MostRows).Select(histories.AddTrend);
 
     public IReadOnlyList<ClusterEvent> Events => snapshot.Events;
 

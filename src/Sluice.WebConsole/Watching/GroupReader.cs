@@ -1,3 +1,5 @@
+using Sluice.Inspection;
+
 namespace Sluice.WebConsole.Watching;
 
 /// <summary>Reads groups, many in each request, and finds out how far they are behind.</summary>
@@ -32,7 +34,7 @@ internal sealed class GroupReader(Reading reading, ClusterSnapshot before, EndOf
             responds = responds && await reading.TryEachAsync(
                 "the members of all groups",
                 limit => reading.Admin.DescribeGroupsAsync(active, limit),
-                (id, found) => groups[id] = groups[id] with { Members = found.Members.Count });
+                (id, found) => groups[id] = groups[id].WithMembers(found.Members));
             if (!responds) break;
         }
         foreach (GroupListing[] portion in listed.Where(static one => one.Kind == GroupKind.Share).Chunk(ShareGroupsAtOnce))
@@ -54,6 +56,7 @@ internal sealed class GroupReader(Reading reading, ClusterSnapshot before, EndOf
         foreach (WatchedGroup group in groups)
         {
             WatchedGroup? earlier = before.Groups.GetValueOrDefault(group.Listing.Id);
+            group.Uncommitted = Array.FindAll(group.Uncommitted, partition => LagSum.MayHideLag(topics.GetContents(partition).End));
             for (int i = 0; i < group.Positions.Length; i++)
             {
                 if (!TryMeasure(ref group.Positions[i], earlier, topics)) unknown.Add((group.Positions, i));

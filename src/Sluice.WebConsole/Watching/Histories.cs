@@ -28,14 +28,15 @@ internal sealed class Histories
             }
             foreach (GroupRow group in snapshot.GroupRows)
             {
-                if (group.Lag is not null && _lags.Count < MostGroups && !_lags.ContainsKey(group.Name)) _lags[group.Name] = CreateRanges();
+                if (group.KnownLag is null) continue;
+                if (_lags.Count < MostGroups && !_lags.ContainsKey(group.Name)) _lags[group.Name] = CreateRanges();
             }
             int points = Math.Min(MostPointsPerSeries, MostPoints / _throughput.Length / (_lags.Count + 1));
             Dictionary<string, GroupRow> rows = snapshot.GroupRows.ToDictionary(static row => row.Name);
             foreach ((string name, Series[] ranges) in _lags)
             {
                 GroupRow? group = rows.GetValueOrDefault(name);
-                Add(ranges, group?.Lag, group?.LagSeconds, points);
+                Add(ranges, group?.KnownLag, group?.LagSeconds, points);
             }
         }
 

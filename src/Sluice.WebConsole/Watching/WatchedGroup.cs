@@ -6,6 +6,9 @@ internal sealed record WatchedGroup(GroupListing Listing, int? Members, GroupPos
     private static readonly Comparer<GroupPosition> ByPartition =
         Comparer<GroupPosition>.Create(static (one, other) => one.Partition.CompareTo(other.Partition));
 
+    /// <summary>The partitions that a member holds without a committed offset. Once measured, only those that have records.</summary>
+    public TopicPartition[] Uncommitted { get; set; } = [];
+
     public static WatchedGroup Create(GroupListing listing, int? members, IEnumerable<TopicPartitionOffset> offsets) =>
         new(listing, members, [.. offsets.Select(static one => new GroupPosition(one.TopicPartition, one.Offset)).Order(ByPartition)]);
 
@@ -16,16 +19,26 @@ internal sealed record WatchedGroup(GroupListing Listing, int? Members, GroupPos
     public GroupPosition? Find(TopicPartition partition) =>
         Array.BinarySearch(Positions, new GroupPosition(partition, 0), ByPartition) is >= 0 and int index ? Positions[index] : null;
 
-    public WatchedGroup InTopic(string topic) => this with { Positions = Array.FindAll(Positions, one => one.Partition.Topic == topic) };
+    public WatchedGroup WithMembers(IReadOnlyList<GroupMember> members) => this with
+    {
+        Members = members.Count,
+        Uncommitted = [.. members.SelectMany(static member => member.Partitions).Distinct().Where(partition => Find(partition) is null)],
+    };
 
-    public GroupRow ToRow(long now) => new(
-        Listing.Id,
-        Listing.Kind.ToString(),
-        Listing.State.ToString(),
-        Members,
-        Positions.DistinctBy(static one => one.Partition.Topic).Count(),
-        Positions.Any(static one => one.Lag is not null) ? Positions.Sum(static one => one.Lag) : null,
-        Positions.Any(static one => one.Lag > 0)
+    public WatchedGroup InTopic(string topic) => this with
+    {
+        Positions = Array.FindAll(Positions, one => one.Partition.Topic == topic),
+        Uncommitted = Array.FindAll(Uncommitted, partition => partition.Topic == topic),
+    };
+
+    public GroupRow ToRow(long now)
+    {
+        long? known = Positions.Any(static one => one.Lag is not null) ? Positions.Sum(static one => one.Lag) : null;
+        double? seconds = Positions.Any(static one => one.Lag > 0)
             ? Positions.Max(one => one.Lag > 0 ? one.GetLagSeconds(now) : null)
-            : Positions.Max(one => one.GetLagSeconds(now)));
+            : Positions.Max(one => one.GetLagSeconds(now));
+        int topics = Positions.DistinctBy(static one => one.Partition.Topic).Count();
+        var row = new GroupRow(Listing.Id, Listing.Kind.ToString(), Listing.State.ToString(), Members, topics, known, seconds);
+        return Uncommitted.Length == 0 ? row : row with { Lag = null, LagSeconds = known > 0 ? seconds : null, LagAtLeast = known ?? 0 };
+    }
 }

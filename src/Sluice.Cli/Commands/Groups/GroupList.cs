@@ -1,6 +1,7 @@
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -24,9 +25,10 @@ internal sealed class GroupList : FriendlyCommand
         (string kind, string flag) = _scope.IsShareOnly ? ("share groups", "--share-group") : ("groups", "-g");
         if (groups is []) run.Say($"There are no {kind}. A consumer makes one, as in 'sluice consume TOPIC {flag} GROUP'.");
         if (run.Format == OutputFormat.Name) return run.PrintNames(groups.Select(static group => group.Id));
-        Dictionary<string, GroupLag> lags = (await run.TryReadAsync("lags", limit => admin.ReadLagsAsync(groups, limit)) ?? [])
-            .ToDictionary(static lag => lag.Group);
-        var described = await run.TryReadAsync("members", limit => admin.DescribeGroupsAsync(lags.Keys, limit)) ?? [];
+        Task<Dictionary<string, GroupLag>> readingLags = ReadLagsAsync(run, admin, groups);
+        IEnumerable<string> ids = groups.Select(static group => group.Id);
+        var described = await run.TryReadAsync("members", limit => admin.DescribeGroupsAsync(ids, limit)) ?? [];
+        Dictionary<string, GroupLag> lags = await readingLags;
         Dictionary<string, int?> members = described.ToDictionary(static one => one.Item, static one => one.Value?.Members.Count);
         var table = new Table("group", "type", "state", "members", "lag");
         foreach (GroupListing group in groups)
@@ -37,5 +39,31 @@ internal sealed class GroupList : FriendlyCommand
         }
         run.Print(table);
         return ExitCode.Ok;
+    }
+
+    /// <summary>Each group by itself, so that one whose partition has no leader takes away only its own lag.</summary>
+    private static async Task<Dictionary<string, GroupLag>> ReadLagsAsync(CommandRun run, IAdminClient admin, GroupListing[] groups)
+    {
+        using var limit = new CancellationTokenSource(OptionalReads.Limit);
+        Task<GroupLag[]>[] readings = [.. groups.Select(group => admin.ReadLagsAsync([group], limit.Token))];
+        Dictionary<string, GroupLag> lags = [];
+        List<(string Group, Exception Failure)> unread = [];
+        foreach ((GroupListing group, Task<GroupLag[]> reading) in groups.Zip(readings))
+        {
+            try
+            {
+                if (await reading is [var lag]) lags[group.Id] = lag;
+            }
+            catch (Exception e) when (e is KafkaException or OperationCanceledException)
+            {
+                unread.Add((group.Id, e));
+            }
+        }
+        if (unread is [var first, ..])
+        {
+            string names = Sentences.List([.. unread.Select(static failed => failed.Group)]);
+            run.Warn($"The lags are left out for {names}. {OptionalReads.Explain(first.Failure)}");
+        }
+        return lags;
     }
 }

@@ -1,5 +1,6 @@
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -13,14 +14,24 @@ internal static class GroupRows
         Tint = state switch { GroupState.Stable => Tint.Green, GroupState.Empty or GroupState.Dead => Tint.None, _ => Tint.Yellow },
     };
 
-    /// <summary>
-    /// The lag of all partitions. It is unknown if the end of one cannot be read, or if members read without any committed offset.
-    /// </summary>
+    /// <summary>The lag of all partitions. It is unknown if an end cannot be read, or a member holds one without a commit.</summary>
     public static Cell SumLag(GroupLag? lag)
     {
         if (lag is null || lag.Partitions.Any(static one => one.End.IsSpecial)) return default;
-        return lag.Partitions.Count > 0 && lag.Partitions.All(static one => one.Records is null) ? default : Cell.Count(lag.TotalRecords);
+        IEnumerable<long?> ends =
+            from partition in lag.Partitions where partition is { Records: null, Member: not null } select (long?)partition.End.Value;
+        bool isUnstarted = lag.Partitions.Count > 0 && lag.Partitions.All(static partition => partition.Records is null);
+        LagSum sum = LagSum.Of(lag.TotalRecords, ends);
+        return isUnstarted && sum.IsComplete ? default : DescribeLag(sum);
     }
+
+    /// <summary>Programs get no number for a lower bound.</summary>
+    public static Cell DescribeLag(LagSum sum) => sum switch
+    {
+        { IsComplete: true } => Cell.Count(sum.AtLeast),
+        { AtLeast: 0 } => default(Cell) with { Text = "unknown", Tint = Tint.Yellow },
+        _ => default(Cell) with { Text = $"at least {HumanText.FormatCount(sum.AtLeast)}", Tint = Tint.Yellow },
+    };
 
     public static Table ListMembers(GroupDescription group)
     {

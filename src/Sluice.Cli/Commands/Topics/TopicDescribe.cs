@@ -1,9 +1,11 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Topics;
 
@@ -35,8 +37,11 @@ internal sealed class TopicDescribe : FriendlyCommand
         TopicContents contents = await TopicContents.ReadAsync(run, admin, [topic]);
         IReadOnlyDictionary<string, ConfigValue> settings = await readingSettings ?? new Dictionary<string, ConfigValue>();
         var groups = new Table("group", "lag");
-        foreach ((string group, TopicPartitionOffset[] offsets) in await readingGroups ?? [])
-            groups.Add(group, Cell.Count(SumLag(offsets, contents)));
+        foreach ((string group, TopicPartitionOffset[] offsets, TopicPartition[] uncommitted) in await readingGroups ?? [])
+        {
+            IEnumerable<long?> ends = uncommitted.Select(contents.GetEnd);
+            groups.Add(group, SumLag(offsets, contents) is { } known ? GroupRows.DescribeLag(LagSum.Of(known, ends)) : default);
+        }
         foreach ((string group, long? lag) in await readingShares ?? []) groups.Add(group, Cell.Count(lag));
         run.Print(Table.OfDetails(
         [
@@ -77,17 +82,26 @@ internal sealed class TopicDescribe : FriendlyCommand
         return table;
     }
 
-    /// <summary>Returns the groups that have committed offsets in the topic.</summary>
-    private static async Task<(string Group, TopicPartitionOffset[] Offsets)[]> ReadGroupsAsync(
+    /// <summary>Returns the groups that have committed offsets in the topic, and the partitions that they hold without one.</summary>
+    private static async Task<(string Group, TopicPartitionOffset[] Offsets, TopicPartition[] Uncommitted)[]> ReadGroupsAsync(
         IAdminClient admin, string topic, CancellationToken limit)
     {
         IEnumerable<GroupListing> groups = (await admin.ListGroupsAsync(limit)).Where(static group => group.Kind != GroupKind.Share);
-        return
+        (string Group, TopicPartitionOffset[] Offsets)[] readers =
         [
             .. from result in await admin.ListOffsetsOfGroupsAsync(groups.Select(static one => one.Id), limit)
             let offsets = (result.Value ?? []).Where(one => one.Topic == topic).ToArray()
             where offsets.Length > 0
             select (result.Item, offsets),
+        ];
+        var described = await admin.DescribeGroupsAsync(readers.Select(static reader => reader.Group), limit);
+        return
+        [
+            .. from pair in readers.Zip(described)
+            let held = (pair.Second.Value?.Members ?? []).SelectMany(static member => member.Partitions)
+            let uncommitted = held.Where(partition => partition.Topic == topic)
+                .Except(pair.First.Offsets.Select(static offset => offset.TopicPartition))
+            select (pair.First.Group, pair.First.Offsets, uncommitted.ToArray()),
         ];
     }
 

@@ -102,6 +102,31 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public void A_member_that_holds_records_without_a_commit_is_counted_and_hides_a_lag_of_zero()
+    {
+        _client.CreateTopic("t", 3);
+        _client.Produce("t", 1, Batches.Of("a"));
+        Commit("readers", "t", partition: 0, offset: 0);
+        var join = new JoinGroupRequest
+        {
+            GroupId = "readers", SessionTimeoutMs = 60_000, RebalanceTimeoutMs = 1, ProtocolType = "consumer",
+            Protocols = [new() { Name = "range" }],
+        };
+        string member = _client.Call<JoinGroupResponse>(ApiKey.JoinGroup, 3, join).MemberId;
+        var assignment = new Sluice.Protocol.Wire.WireWriter();
+        assignment.WriteInt16(0);
+        new ConsumerProtocolAssignment { AssignedPartitions = [new() { Topic = "t", Partitions = [0, 1, 2, 99] }] }.Write(assignment, 0);
+        var sync = new SyncGroupRequest { GroupId = "readers", MemberId = member, GenerationId = 1 };
+        sync.Assignments.Add(new() { MemberId = member, Assignment = assignment.Written.ToArray() });
+        Assert.Equal(0, _client.Call<SyncGroupResponse>(ApiKey.SyncGroup, 3, sync).ErrorCode);
+
+        Dictionary<string, double> metrics = _node.Metrics();
+
+        Assert.Equal(1, metrics["sluice_group_uncommitted_partitions{consumergroup=\"readers\",topic=\"t\"}"]);
+        Assert.DoesNotContain("kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"t\"}", metrics.Keys);
+    }
+
+    [Fact]
     public void A_negative_offset_has_no_lag()
     {
         _client.CreateTopic("t", 3);

@@ -3,7 +3,7 @@ import { GroupLetters } from "../letters/GroupLetters";
 import { change, cli, format, groupPath, navigate, useApi, useParam } from "../lib";
 import { Settings } from "../settings/Settings";
 import { Button, Chart, FormDialog, Freshness, Link, Loaded, Notice, Page, Section, Stat, Stats, Tabs, toast, useRange } from "../ui";
-import { commandOf, formatSeconds, StateBadge } from "./columns";
+import { commandOf, formatLag, formatSeconds, StateBadge } from "./columns";
 import { Rebalances } from "./Rebalances";
 import { ResetDialog } from "./ResetDialog";
 import { Members, Partitions, Tasks } from "./tables";
@@ -78,7 +78,7 @@ function Group({ name }: { name: string }) {
 function Figures({ group, assignor, coordinator }: GroupDetails) {
   return (
     <Stats>
-      <Stat label="Lag" value={format.count(group.lag)} note="records" />
+      <Stat label="Lag" value={formatLag(group)} note={group.lagAtLeast == null ? "records" : "a member has not committed"} />
       <Stat label="Behind" value={formatSeconds(group.lagSeconds)} note="oldest waiting record" />
       <Stat label="Members" value={format.count(group.members)} />
       <Stat label="Protocol" value={group.kind} note={assignor} />

@@ -4,6 +4,11 @@ import type { GroupRow } from "./types";
 
 export const formatSeconds = (seconds: number | null) => format.duration(seconds === null ? null : seconds * 1000);
 
+export function formatLag({ lag, lagAtLeast }: GroupRow) {
+  if (lagAtLeast == null) return format.count(lag);
+  return lagAtLeast > 0 ? `at least ${format.count(lagAtLeast)}` : "unknown";
+}
+
 /** The command for groups of this kind. */
 export const commandOf = (group?: GroupRow) => (group?.kind === "Share" ? "share-group" : "group");
 
@@ -18,7 +23,7 @@ export const groupColumns: Column<GroupRow>[] = [
   { title: "Protocol", cell: row => row.kind },
   { title: "Members", sort: "members", numeric: true, cell: row => format.count(row.members) },
   { title: "Topics", sort: "topics", numeric: true, cell: row => format.count(row.topics) },
-  { title: "Lag", sort: "lag", numeric: true, cell: row => format.count(row.lag) },
+  { title: "Lag", sort: "lag", numeric: true, cell: formatLag },
   { title: "Behind", sort: "lagSeconds", numeric: true, cell: row => formatSeconds(row.lagSeconds) },
   { title: "Lag in 15 min", cell: row => <Sparkline values={row.trend} label={`Lag of ${row.name}`} /> },
 ];

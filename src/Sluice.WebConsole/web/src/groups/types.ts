@@ -8,6 +8,8 @@ export interface GroupRow {
   members: number | null;
   topics: number;
   lag: number | null;
+  /** The part of the lag that is known while a member holds a partition without a commit. */
+  lagAtLeast: number | null;
   lagSeconds: number | null;
   trend: number[];
 }
