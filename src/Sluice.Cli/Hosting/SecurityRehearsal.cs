@@ -13,7 +13,12 @@ namespace Sluice.Cli.Hosting;
 internal static class SecurityRehearsal
 {
     /// <inheritdoc cref="SecurityTrial.FindMissingLogins"/>
-    public static string[] FindMissingLogins(BrokerSettings settings)
+    public static string[] FindMissingLogins(BrokerSettings settings) => Run(settings, SecurityTrial.FindMissingLogins);
+
+    /// <inheritdoc cref="SecurityTrial.FindHostMismatches"/>
+    public static string[] FindHostMismatches(BrokerSettings settings) => Run(settings, SecurityTrial.FindHostMismatches);
+
+    private static string[] Run(BrokerSettings settings, Func<BrokerSettings, NodeSeams, IEnumerable<string>> trial)
     {
         using var scheduler = new ThreadScheduler(TimeProvider.System);
         var loggers = new NodeLoggers(NullLogger.Instance, LogLevel.None);
@@ -21,6 +26,6 @@ internal static class SecurityRehearsal
         {
             Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
         };
-        return [.. SecurityTrial.FindMissingLogins(settings, seams)];
+        return [.. trial(settings, seams)];
     }
 }

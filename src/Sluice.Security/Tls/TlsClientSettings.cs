@@ -58,11 +58,15 @@ public sealed class TlsClientSettings
         },
     };
 
-    private string? CheckHost(X509Certificate2 certificate, string host)
+    /// <summary>Returns why a client with these settings refuses a certificate at this host for its names, or null.</summary>
+    public string? CheckHost(X509Certificate2 certificate, string host) => _checksHost ? FindHostMismatch(certificate, host) : null;
+
+    /// <summary>Returns why a client that verifies host names refuses a certificate at this host, or null.</summary>
+    public static string? FindHostMismatch(X509Certificate2 certificate, string host)
     {
         try
         {
-            if (!_checksHost || certificate.MatchesHostname(host, allowCommonName: !IPAddress.TryParse(host, out _))) return null;
+            if (certificate.MatchesHostname(host, allowCommonName: !IPAddress.TryParse(host, out _))) return null;
             string names = string.Join(", ", certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
                 .SelectMany(each => each.EnumerateDnsNames().Concat(each.EnumerateIPAddresses().Select(address => address.ToString()))));
             return $"{CertificateRules.Describe(certificate)} is not for the host {PeerText.Quote(host)}. "

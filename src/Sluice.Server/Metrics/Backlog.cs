@@ -1,4 +1,5 @@
 using Sluice.Metadata.Images;
+using Sluice.Server.Network.Authentication;
 using Sluice.Server.Quorum;
 using Sluice.Server.Replicas;
 
@@ -11,6 +12,18 @@ internal static class Backlog
     {
         if (metadata.HasJoined) return null;
         return metadata.HasCaughtUp ? "This controller does not vote yet." : "The node still copies the metadata.";
+    }
+
+    /// <summary>
+    /// A broker that the others refuse can't take over from them. Only the listener for brokers counts: nobody knows whether the clients
+    /// of another one verify host names, or come through a proxy with a certificate of its own.
+    /// </summary>
+    public static string? OfCertificate(BrokerView view, CertificateWatch? certificates)
+    {
+        if (certificates is null || view.Image.Cluster.Brokers.Count < 2) return null;
+        string listener = view.Settings.Listeners.InterBrokerName;
+        if (view.Image.Cluster.Broker(view.NodeId)?.Endpoint(listener) is not { Host: var host }) return null;
+        return certificates.Find(listener)?.FindRefusalByPeers(host) is { } refusal ? $"Other brokers refuse this one. {refusal}" : null;
     }
 
     public static string? OfPartitions(BrokerView view)

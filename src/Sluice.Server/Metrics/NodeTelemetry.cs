@@ -87,6 +87,7 @@ public sealed class NodeTelemetry
         string? reason = NotReadyReason;
         if (reason is null && _hasCaughtUp) return null;
         reason ??= Backlog.OfMetadata(_metadata) ?? Backlog.OfPartitions(_view.Current);
+        reason ??= Backlog.OfCertificate(_view.Current, Certificates);
         _hasCaughtUp = reason is null;
         return reason;
     }

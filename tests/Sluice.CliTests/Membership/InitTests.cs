@@ -1,7 +1,9 @@
 using System.Security.Cryptography.X509Certificates;
+using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Support;
+using Sluice.Cli.Support.Terminals;
 using Sluice.CliTests.Replay;
 using Sluice.Server.Settings;
 using Xunit;
@@ -87,6 +89,31 @@ public sealed class InitTests : IDisposable
     {
         Assert.Equal(exitCode, Run(line).ExitCode);
         Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Fact]
+    public void The_certificate_of_another_node_is_found_before_the_start()
+    {
+        Run("init a.test b.test c.test");
+        Assert.Empty(SecurityRehearsal.FindHostMismatches(Load("c/node-2")));
+
+        File.Copy(_folder["c/node-1/node.pem"], _folder["c/node-2/node.pem"], overwrite: true);
+
+        ProgramResult check = new RunningCommand(["config", "check", _folder["c/node-2/server.properties"]]).Wait();
+        Assert.Contains("is not for the host \"b.test\"", check.Out, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.Ok, check.ExitCode);
+    }
+
+    [Fact]
+    public async Task A_name_that_does_not_resolve_gets_a_warning()
+    {
+        using var errors = new StringWriter();
+        var terminal = new Terminal(TextWriter.Null, errors) { ResolvesAsync = static host => Task.FromResult(host == "kafka4") };
+
+        await HostLookup.WarnOfUnknownAsync(terminal, ["kafka4", "kafak5", "192.0.2.6"]);
+
+        string warning = Assert.Single(errors.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        Assert.Contains("kafak5 does not resolve", warning, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,7 +21,9 @@ public sealed class ImageVariablesTests
     [InlineData("num.partitions", "4", "KAFKA_EXTRA_FLAGS=--override num.partitions=4")]
     [InlineData("sluice.sasl.jaas.file", "/jaas", "EXTRA_ARGS=-Djava.security.auth.login.config=/jaas")]
     [InlineData("offsets.topic.replication.factor", "1", "KAFKA_CFG_NODE_ID=7")]
-    [InlineData("offsets.topic.replication.factor", null)]
+    [InlineData("offsets.topic.replication.factor", "1")]
+    [InlineData("offsets.topic.replication.factor", null, "KAFKA_CONTROLLER_QUORUM_VOTERS=7@kafka-7:9093")]
+    [InlineData("offsets.topic.replication.factor", null, "KAFKA_MIN_INSYNC_REPLICAS=2")]
     [InlineData("offsets.topic.replication.factor", "1", "KAFKA_CONTROLLER_QUORUM_VOTERS=7@localhost:9093")]
     [InlineData("offsets.topic.replication.factor", null, "KAFKA_CONTROLLER_QUORUM_VOTERS=7@localhost:9093,8@localhost:9094")]
     public void A_variable_becomes_a_setting(string setting, string? value, params string[] variables) =>

@@ -30,6 +30,7 @@ internal sealed class AddCommand : FriendlyCommand
         (ClusterDescription cluster, MetadataQuorum quorum) = await DescribeAsync(run, folder);
         NodePlace[] existing = [.. cluster.Brokers.Select(static broker => new NodePlace(broker.Host, broker.Port, broker.Rack))];
         NodePlace[] places = NodePlace.ParseAll(run.Get(_options.Hosts), existing);
+        await HostLookup.WarnOfUnknownAsync(run.Terminal, places.Select(static place => place.Host));
         SortedDictionary<int, NodePlace> written = folder.ReadNodes();
         int[] members = [.. cluster.Brokers.Select(static broker => broker.Id), .. quorum.Voters.Select(static voter => voter.Id)];
         var absent = written.ExceptBy(members, static node => node.Key);

@@ -41,7 +41,13 @@ internal static partial class SettingSlips
         if (missing.Length > 0 || settings.Properties.All.Any(IsProviderUrl)) return missing;
         try
         {
-            return [.. SecurityRehearsal.FindMissingLogins(settings).Select(static why => new SettingProblem("listeners", why, "default"))];
+            const string Advertised = "advertised.listeners";
+            return
+            [
+                .. SecurityRehearsal.FindMissingLogins(settings).Select(static why => new SettingProblem("listeners", why, "default")),
+                .. SecurityRehearsal.FindHostMismatches(settings)
+                    .Select(why => new SettingProblem(Advertised, why, settings.Properties.OriginOf(Advertised))),
+            ];
         }
         catch (SettingsException e)
         {

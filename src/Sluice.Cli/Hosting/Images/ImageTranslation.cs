@@ -67,7 +67,7 @@ internal static class ImageTranslation
         if (IsAlone(draft) && (draft["offsets.topic.replication.factor"] ?? draft["default.replication.factor"]) is null)
         {
             draft.UseSingleReplicas();
-            draft.Warnings.Add("The only voter is this node, on localhost, so the internal topics get one replica. With Kafka's three, "
+            draft.Warnings.Add("The only voter is this node, so the internal topics get one replica. With Kafka's three, "
                 + "groups would wait for ever. If more brokers are to join, set KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR.");
         }
         Complete(draft);
@@ -76,9 +76,18 @@ internal static class ImageTranslation
         if (hasRolesOfSample && draft[Voters] is null && IsOnlyController(draft)) draft.UseSingleReplicas();
     }
 
-    /// <summary>All nodes of a cluster name the same voters, and localhost leads no other container to this one.</summary>
-    private static bool IsAlone(ImageDraft draft) => draft.List("process.roles").Length == 2
-        && draft.List(Voters) is [string voter] && voter.Split('@', ':') is [_, "localhost" or "127.0.0.1", _];
+    /// <summary>
+    /// All nodes of a cluster name the same voters, and localhost leads no other container to this one. Another name might, but people
+    /// number the nodes of a cluster (kafka1, kafka-0), and ask it for more than one in-sync replica.
+    /// </summary>
+    private static bool IsAlone(ImageDraft draft)
+    {
+        if (draft.List("process.roles").Length != 2) return false;
+        if (draft.List(Voters) is not [string voter] || voter.Split('@', ':') is not [_, string host, _]) return false;
+        if (host is "localhost" or "127.0.0.1") return true;
+        string[] signsOfSeveral = ["min.insync.replicas", "transaction.state.log.replication.factor", "transaction.state.log.min.isr"];
+        return !host.Split('.')[0].Any(char.IsAsciiDigit) && signsOfSeveral.All(name => draft[name] is null or "1");
+    }
 
     private static string[] FindQuorumFlags(ImageDraft draft)
     {

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Sluice.Base.Text;
@@ -45,6 +47,9 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// <summary>Returns an environment variable, or null.</summary>
     public Func<string, string?> GetVariable { get; init; } = static _ => null;
 
+    /// <summary>Says whether this machine finds an address for a host name.</summary>
+    public Func<string, Task<bool>> ResolvesAsync { get; init; } = static _ => Task.FromResult(true);
+
     /// <summary>Shows a prompt, and reads a line without showing it. Returns null if the user has given up.</summary>
     public Func<Terminal, string, string?> ReadHiddenLine { get; init; } = static (terminal, _) => terminal.ReadLine();
 
@@ -85,6 +90,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
             ReadHiddenLine = HiddenInput.ReadLine,
             GetSize = MeasureWindow,
             GetVariable = Environment.GetEnvironmentVariable,
+            ResolvesAsync = LookUpAsync,
             ListenForSignals = static () => StopSignals.Listen(beforeLeaving: EndByKey),
             PassOnCtrlC = EndByKey,
             SlowStop = Console.IsErrorRedirected ? null : TimeSpan.FromSeconds(3),
@@ -162,5 +168,18 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
         return Console.IsInputRedirected
             ? Console.OpenStandardInput()
             : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
+    }
+
+    private static async Task<bool> LookUpAsync(string host)
+    {
+        try
+        {
+            // The system can't cancel a lookup, so this only stops waiting for it.
+            return (await Dns.GetHostAddressesAsync(host).WaitAsync(TimeSpan.FromSeconds(3))).Length > 0;
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException or TimeoutException)
+        {
+            return false;
+        }
     }
 }

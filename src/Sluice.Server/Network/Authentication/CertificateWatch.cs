@@ -23,6 +23,9 @@ internal sealed class CertificateWatch(IReadOnlyDictionary<string, ListenerTls> 
     public (string Listener, DateTimeOffset Expiry)[] ListExpiries() =>
         [.. from one in listeners let expiry = one.Value.Expiry where expiry is not null select (one.Key, expiry.Value)];
 
+    /// <summary>Returns the TLS of a listener, or null if it has none. Can be called from any thread.</summary>
+    public ListenerTls? Find(string listener) => listeners.GetValueOrDefault(listener);
+
     /// <summary>Runs an action on the lane, once the listeners have followed all settings that were published so far.</summary>
     public void RunWhenCurrent(Action action) => _lane!.Post(_ => action());
 

@@ -43,6 +43,14 @@ internal sealed class ListenerTls
     /// </summary>
     public bool IsLocked => _isLocked;
 
+    /// <summary>Returns why clients that verify host names refuse this listener at a host, or null.</summary>
+    public string? FindHostMismatch(string host) =>
+        _current.Server is { } server ? TlsClientSettings.FindHostMismatch(server.Certificate, host) : null;
+
+    /// <summary>Returns why nodes that connect with the settings of this one refuse this listener at a host, or null.</summary>
+    public string? FindRefusalByPeers(string host) =>
+        _current is { Server: { } server, Client: { } client } ? client.CheckHost(server.Certificate, host) : null;
+
     /// <summary>Returns why the listener could not go on with these settings, or null. It reads files.</summary>
     public string? Check(TypedSettings settings) => LoadIfChanged(settings, checksPeers: true, out _);
 

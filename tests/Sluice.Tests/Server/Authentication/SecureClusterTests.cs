@@ -90,6 +90,23 @@ public sealed class SecureClusterTests
         AssertRefused(Create("SSL", ("ssl.keystore.key", other.KeyPem), ("ssl.keystore.certificate.chain", other.CertificatePem)), "TLS");
     }
 
+    [Theory]
+    [InlineData("https", true)]
+    [InlineData("", false)]
+    public void A_broker_with_a_certificate_for_another_host_has_not_caught_up_if_brokers_verify_hosts(string algorithm, bool isRefused)
+    {
+        IssuedCertificate other = SteppedTls.Authority.IssueNode("CN=node-1", "node-1.example.com");
+        SteppedCluster cluster = Create(
+            "SSL", ("listener.name.plaintext.ssl.keystore.key", other.KeyPem), ("sluice.demotion.enable", "false"),
+            ("listener.name.plaintext.ssl.keystore.certificate.chain", other.CertificatePem),
+            ("ssl.endpoint.identification.algorithm", algorithm));
+        StartAll(cluster);
+
+        string? backlog = cluster.Members[3].Node!.Telemetry.FindBacklog();
+
+        Assert.Equal(isRefused ? "Other brokers refuse this one" : null, backlog?.Split('.')[0]);
+    }
+
     private static void AssertRefused(SteppedCluster cluster, string reason)
     {
         cluster.Members[0].Start();
