@@ -1,11 +1,19 @@
+using Sluice.Inspection.Health;
+
 namespace Sluice.Inspection;
 
-/// <summary>Judges the partitions, for <c>sluice cluster health</c>, <c>sluice doctor</c> and the console.</summary>
+/// <summary>The partitions of a cluster, sorted by <see cref="PartitionRules"/>.</summary>
 /// <param name="Count">How many partitions there are.</param>
 /// <param name="Offline">Those without a leader.</param>
 /// <param name="UnderReplicated">Those with a leader, and a replica that is not in sync. One that is being added doesn't count.</param>
 public sealed record PartitionHealth(int Count, TopicPartition[] Offline, TopicPartition[] UnderReplicated)
 {
+    internal IReadOnlyList<AilingPartition> Ailing { get; private init; } =
+    [
+        .. Offline.Select(static name => new AilingPartition(name, PartitionState.Offline, [], [])),
+        .. UnderReplicated.Select(static name => new AilingPartition(name, PartitionState.UnderReplicated, [], [])),
+    ];
+
     /// <param name="admin">The cluster.</param>
     /// <param name="patience">How long to wait for the list of moves, which only a controller has.</param>
     /// <param name="stop">Cancels the requests.</param>
@@ -27,17 +35,19 @@ public sealed record PartitionHealth(int Count, TopicPartition[] Offline, TopicP
         }
     }
 
-    public static PartitionHealth Judge(IEnumerable<TopicDescription> topics, IEnumerable<PartitionReassignment> moves)
-    {
-        var adding = moves.ToDictionary(static move => move.Partition, static move => move.Adding);
-        (TopicPartition Name, PartitionDescription State)[] all =
-            [.. topics.SelectMany(static topic => topic.Partitions, static (topic, one) => (new TopicPartition(topic.Name, one.Id), one))];
-        return new PartitionHealth(
-            all.Length,
-            [.. from one in all where one.State.Leader is null select one.Name],
-            [.. from one in all where one.State.Leader is not null && LacksReplica(one.Name, one.State) select one.Name]);
+    public static PartitionHealth Judge(IEnumerable<TopicDescription> topics, IEnumerable<PartitionReassignment> moves) =>
+        Judge([.. topics], new PartitionRules(moves, new Dictionary<string, int>(), []));
 
-        bool LacksReplica(TopicPartition name, PartitionDescription state) =>
-            state.Replicas.Except(state.InSync).Except(adding.GetValueOrDefault(name, [])).Any();
+    internal static PartitionHealth Judge(IReadOnlyList<TopicDescription> topics, PartitionRules rules)
+    {
+        AilingPartition[] ailing = [.. AilingPartition.FindAll(topics, rules)];
+        int count = topics.Sum(static topic => topic.Partitions.Count);
+        return new PartitionHealth(count, Name(PartitionState.Offline), Name(PartitionState.UnderReplicated, PartitionState.BelowMinimum))
+        {
+            Ailing = ailing,
+        };
+
+        TopicPartition[] Name(params PartitionState[] states) =>
+            [.. from partition in ailing where states.Contains(partition.State) select partition.Name];
     }
 }

@@ -12,6 +12,18 @@ public sealed record StorageHealth(IReadOnlyList<StorageProblem> Problems, IRead
 {
     private const int MostNamed = 3;
 
+    /// <summary>What follows from each kind for clients, and how to tell that a broker has it.</summary>
+    private static readonly Dictionary<string, (string Effect, Func<StorageDescription, bool> IsAffected)> Kinds = new()
+    {
+        ["beyond-repair"] = ("Consumers can't get past these records.", static s => s.Damage.Any(static damage => damage.IsBeyondRepair)),
+        ["disk-full"] = ("Writes to the partitions there are refused.", static s => s.FullDirectories.Count > 0),
+        ["damaged"] = ("These replicas don't lead meanwhile.", static s => s.Damage.Any(static damage => !damage.IsBeyondRepair)),
+        ["store-failing"] = ("Consumers of old records may wait.", static s => s.IsTieredStorageFailing),
+        ["retention-blocked"] = ("These partitions grow until that time has come.", static s => s.BlockedRetention.Count > 0),
+        ["dead-letters-held"] = ("The group stops when it is far enough ahead of them.", static s => s.HeldDeadLetters.Count > 0),
+        ["dead-letters-off"] = ("Records that fail are given up without a letter.", static s => s.GroupsWithoutDeadLetters.Count > 0),
+    };
+
     public static StorageHealth Sound { get; } = new([], []);
 
     /// <summary>The dead letters of share groups that can't be written, by group and partition.</summary>
@@ -84,7 +96,11 @@ public sealed record StorageHealth(IReadOnlyList<StorageProblem> Problems, IRead
 
         void Add(string kind, bool hurtsClients, string what, IEnumerable<string> names, string remedy)
         {
-            if (names.ToArray() is [_, ..] all) problems.Add(new(kind, hurtsClients, $"{what}: {Sentences.List(all, MostNamed)}.", remedy));
+            if (names.ToArray() is not [_, ..] all) return;
+            (string effect, Func<StorageDescription, bool> isAffected) = Kinds[kind];
+            int[] brokers = [.. from report in read where isAffected(report.Storage) select report.Broker];
+            string text = $"{what}: {Sentences.List(all, MostNamed)}.";
+            problems.Add(new(kind, hurtsClients, text, remedy) { Effect = effect, Brokers = brokers });
         }
     }
 

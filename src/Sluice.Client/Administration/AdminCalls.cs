@@ -15,6 +15,9 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
     /// <summary>Returns an object whose calls together get the time of one. It begins now.</summary>
     public AdminCalls Together() => new(runtime, requests, runtime.Time.GetTimestamp());
 
+    /// <summary>Returns an object for calls that send their requests in another way.</summary>
+    public AdminCalls With(AdminRequests others) => new(runtime, others);
+
     /// <param name="attempt">Throws a retriable <see cref="KafkaException"/> if it should be repeated.</param>
     /// <param name="cancellationToken">The token of the caller.</param>
     /// <param name="operation">The name of the method that the user has called.</param>

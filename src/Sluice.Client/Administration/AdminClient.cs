@@ -243,6 +243,11 @@ internal sealed class AdminClient : IAdminClient
     public Task<ClusterDescription> DescribeClusterAsync(CancellationToken cancellationToken) =>
         _cluster.DescribeClusterAsync(cancellationToken);
 
+    public Task<ClusterFindingsDescription> DescribeFindingsAsync(CancellationToken cancellationToken) =>
+        _cluster.DescribeFindingsAsync(cancellationToken);
+
+    public IAdminClient Through(BrokerDescription broker) => _cluster.Through(broker);
+
     public Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken) =>
         _cluster.UnregisterBrokerAsync(broker, cancellationToken);
 

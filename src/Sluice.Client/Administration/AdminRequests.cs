@@ -32,6 +32,12 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     /// <summary>How long the cluster may work on a request. It ends before this client stops waiting for the response.</summary>
     public int TimeoutMs => (int)(runtime.Settings.RequestTimeout.TotalMilliseconds * 0.9);
 
+    /// <summary>The node that gets all requests that any node can handle, or null.</summary>
+    private BrokerAddress? Only { get; init; }
+
+    /// <summary>Returns an object that sends to one node whatever any node can handle.</summary>
+    public AdminRequests Through(BrokerAddress address) => new(runtime, metadata, connections) { Only = address };
+
     /// <summary>Sends a request that every broker can handle.</summary>
     public Task<TResponse> SendToAnyAsync<TResponse>(ApiKey key, IMessage request, CancellationToken cancellationToken)
         where TResponse : IMessage, new() => SendToAnyAsync<TResponse>(key, _ => request, cancellationToken);
@@ -56,6 +62,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             Preferred = _recent is { IsOpen: true } recent ? recent.Address : null,
             IsRepeatable = isRead,
         };
+        if (Only is { } only) return await any.RequestFromAsync(only, AskAsync, cancellationToken).Stay();
         try
         {
             return await any.RequestAsync(metadata.Nodes, AskAsync, cancellationToken).Stay();

@@ -1,3 +1,4 @@
+using Sluice.Connections;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Administration;
@@ -8,24 +9,18 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
     private const short FencedBrokersVersion = 2; // of DescribeCluster
     private const short UpgradeTypeVersion = 1; // of UpdateFeatures
 
-    public Task<ClusterDescription> DescribeClusterAsync(CancellationToken cancellationToken) => calls.RunAsync(
-        async token =>
-        {
-            try
-            {
-                var response = await requests.SendToAnyAsync<DescribeClusterResponse>(ApiKey.DescribeCluster, AskForNodes, token).Stay();
-                AdminErrors.OfBroker("describe the cluster", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
-                return Describe(response.ClusterId, response.ControllerId, response.Brokers.Select(static one =>
-                    new BrokerDescription(one.BrokerId, one.Host, one.Port, one.Rack, one.IsFenced)));
-            }
-            catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion && !requests.UsesControllers)
-            {
-                MetadataResponse response = await requests.FindTopicsAsync([], token).Stay();
-                return Describe(response.ClusterId ?? "", response.ControllerId, response.Brokers.Select(static one =>
-                    new BrokerDescription(one.NodeId, one.Host, one.Port, one.Rack, IsFenced: false)));
-            }
-        },
-        cancellationToken);
+    public Task<ClusterDescription> DescribeClusterAsync(CancellationToken cancellationToken) =>
+        calls.RunAsync(async token => (await AskForClusterAsync(includeFindings: false, token).Stay()).Cluster, cancellationToken);
+
+    public Task<ClusterFindingsDescription> DescribeFindingsAsync(CancellationToken cancellationToken) =>
+        AskForClusterAsync(includeFindings: true, cancellationToken);
+
+    public IAdminClient Through(BrokerDescription broker)
+    {
+        ArgumentNullException.ThrowIfNull(broker);
+        AdminRequests direct = requests.Through(new BrokerAddress(broker.Host, broker.Port));
+        return new AdminClient(calls.With(direct), direct);
+    }
 
     public Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken)
     {
@@ -139,9 +134,29 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
         return response;
     }
 
-    private DescribeClusterRequest AskForNodes(short version) => requests.UsesControllers
-        ? new DescribeClusterRequest { EndpointType = AdminRequests.ControllerEndpoints }
-        : new DescribeClusterRequest { IncludeFencedBrokers = version >= FencedBrokersVersion };
+    private async Task<ClusterFindingsDescription> AskForClusterAsync(bool includeFindings, CancellationToken token)
+    {
+        try
+        {
+            var response = await requests.SendToAnyAsync<DescribeClusterResponse>(ApiKey.DescribeCluster, Ask, token).Stay();
+            AdminErrors.OfBroker("describe the cluster", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
+            ClusterDescription cluster = Describe(response.ClusterId, response.ControllerId, response.Brokers.Select(static broker =>
+                new BrokerDescription(broker.BrokerId, broker.Host, broker.Port, broker.Rack, broker.IsFenced)));
+            return new(cluster, response.Findings?.ConvertAll(static found =>
+                new ReportedFinding(found.Kind, found.NodeId, found.IsProblem, found.Cause, found.Effect, found.Remedy)));
+        }
+        catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion && !requests.UsesControllers)
+        {
+            MetadataResponse response = await requests.FindTopicsAsync([], token).Stay();
+            ClusterDescription cluster = Describe(response.ClusterId ?? "", response.ControllerId, response.Brokers.Select(static broker =>
+                new BrokerDescription(broker.NodeId, broker.Host, broker.Port, broker.Rack, IsFenced: false)));
+            return new(cluster, Findings: null);
+        }
+
+        DescribeClusterRequest Ask(short version) => requests.UsesControllers
+            ? new DescribeClusterRequest { EndpointType = AdminRequests.ControllerEndpoints, IncludeFindings = includeFindings }
+            : new DescribeClusterRequest { IncludeFencedBrokers = version >= FencedBrokersVersion, IncludeFindings = includeFindings };
+    }
 
     private static ClusterDescription Describe(string id, int controller, IEnumerable<BrokerDescription> brokers) =>
         new(id, controller < 0 ? null : controller, [.. brokers.OrderBy(static one => one.Id)]);

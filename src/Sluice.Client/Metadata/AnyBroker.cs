@@ -35,6 +35,11 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
         throw call.Failures.ToException();
     }
 
+    /// <summary>Sends the request to this broker and no other.</summary>
+    public async Task<TResponse> RequestFromAsync<TResponse>(
+        BrokerAddress address, Func<BrokerConnection, CancellationToken, Task<TResponse>> request, CancellationToken cancellationToken) =>
+        await SendAsync(await connections.GetAsync(address, cancellationToken).Stay(), request, cancellationToken).Stay();
+
     /// <summary>Returns null if all brokers have failed.</summary>
     private async Task<Answer<TResponse>?> RaceAsync<TResponse>(
         Call<TResponse> call, Queue<BrokerAddress> untried, CancellationToken cancellationToken)

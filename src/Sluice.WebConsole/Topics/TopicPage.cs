@@ -9,5 +9,11 @@ internal sealed record TopicPage(TopicRow Topic, string Id, TopicPage.Partition[
         int Id, int? Leader, IReadOnlyList<int> Replicas, IReadOnlyList<int> InSync, long? Start, long? End, long? SizeBytes)
     {
         public long? TieredBytes { get; init; }
+
+        /// <summary>The name of a <see cref="Inspection.Health.PartitionState"/>.</summary>
+        public string State { get; init; } = "";
+
+        /// <summary>The replicas that should be in sync, but are not.</summary>
+        public IReadOnlyList<int> Missing { get; init; } = [];
     }
 }

@@ -1,3 +1,4 @@
+using Sluice.Inspection.Health;
 using Sluice.WebConsole.Watching;
 
 namespace Sluice.WebConsole.Topics;
@@ -40,7 +41,7 @@ internal static class TopicsApi
         _ => null,
     };
 
-    /// <summary>Only the rate, and which groups read the topic, come from the snapshot.</summary>
+    /// <summary>Only the rate, the rules of health, and which groups read the topic come from the snapshot.</summary>
     private static async Task<TopicPage> DescribeAsync(Call call)
     {
         string name = call.Path("topic");
@@ -60,23 +61,25 @@ internal static class TopicsApi
         var topics = new TopicReader(reading, [description]);
         IEnumerable<int> leaders = description.Partitions.Select(static one => one.Leader).OfType<int>();
         await Task.WhenAll(topics.ReadOffsetsAsync(), topics.ReadSizesAsync(leaders));
-        await topics.ReadMinimumsAsync();
         await groupReader.MeasureAsync(groups, topics);
         GroupRow[] rows = [.. groups.Select(one => call.Watch.Histories.AddTrend(one.ToRow(reading.Now)))];
         WatchedTopic topic = topics.Topics[name];
         double? rate = snapshot.TopicRows.FirstOrDefault(row => row.Name == name)?.RecordsPerSecond;
         return new TopicPage(
-            TopicRow.Create(topic, rate, rows) with { Groups = readers.Length },
+            TopicRow.Create(topic, snapshot.Rules, rate, rows) with { Groups = readers.Length },
             description.Id.ToString(),
-            [.. description.Partitions.Zip(topic.Contents, Describe)],
+            [.. description.Partitions.Zip(topic.Contents, (partition, contents) => Describe(name, partition, contents, snapshot.Rules))],
             rows,
             reading.Finish() with { LacksController = snapshot.Freshness.LacksController });
     }
 
-    private static TopicPage.Partition Describe(PartitionDescription partition, PartitionContents contents) =>
+    private static TopicPage.Partition Describe(
+        string topic, PartitionDescription partition, PartitionContents contents, PartitionRules rules) =>
         new(partition.Id, partition.Leader, partition.Replicas, partition.InSync, contents.Start, contents.End, contents.TotalBytes)
         {
             TieredBytes = contents.TieredBytes,
+            State = rules.Classify(topic, partition).ToString(),
+            Missing = rules.FindMissing(topic, partition),
         };
 
     private static async Task CreateAsync(Call call)

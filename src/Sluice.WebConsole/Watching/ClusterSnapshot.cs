@@ -1,3 +1,5 @@
+using Sluice.Inspection.Health;
+
 namespace Sluice.WebConsole.Watching;
 
 /// <summary>What one user may see of a cluster at one time. Nothing in it changes after the watch has published it.</summary>
@@ -7,6 +9,9 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
     public bool IsRead => Cluster.Brokers.Count > 0;
 
     public IReadOnlyDictionary<string, WatchedTopic> Topics { get; init; } = new Dictionary<string, WatchedTopic>();
+
+    /// <summary>What the health of a partition depends on, so that every page says the same about it.</summary>
+    public PartitionRules Rules { get; init; } = PartitionRules.Plain;
 
     public IReadOnlyDictionary<string, WatchedGroup> Groups { get; init; } = new Dictionary<string, WatchedGroup>();
 
@@ -43,8 +48,9 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
         var oldRates = seconds is null ? before.TopicRows.ToDictionary(static row => row.Name, static row => row.RecordsPerSecond) : [];
         ILookup<string, GroupRow> readers = (
             from one in Groups.Values
+            let uncommitted = one.Uncommitted.ToLookup(static partition => partition.Topic)
             from topic in one.Positions.GroupBy(static position => position.Partition.Topic)
-            select (topic.Key, Row: (one with { Positions = [.. topic] }).ToRow(now)))
+            select (topic.Key, Row: (one with { Positions = [.. topic], Uncommitted = [.. uncommitted[topic.Key]] }).ToRow(now)))
             .ToLookup(static one => one.Key, static one => one.Row);
         WatchedTopic[] own = [.. Topics.Values.Where(static topic => !topic.Description.IsInternal)];
         return this with
@@ -59,6 +65,7 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
 
         TopicRow ToRow(WatchedTopic topic) => TopicRow.Create(
             topic,
+            Rules,
             MeasureGrowth(topic, static one => one.End) / seconds ?? oldRates.GetValueOrDefault(topic.Description.Name),
             [.. readers[topic.Description.Name]]);
 

@@ -1,4 +1,5 @@
 using Sluice.Inspection;
+using Sluice.Inspection.Health;
 
 namespace Sluice.WebConsole.Watching;
 
@@ -7,73 +8,54 @@ internal sealed record Health(string Level, string Sentence, long Since, IReadOn
 {
     public bool LacksController { get; private init; }
 
-    /// <summary>Sorts out the many topics that need no closer look.</summary>
-    public static bool IsSuspect(TopicDescription topic) =>
-        topic.Partitions.Any(static one => one.Leader is null || one.InSync.Count < one.Replicas.Count);
+    /// <summary>The problems and the warnings, each with its effect and remedy.</summary>
+    public IReadOnlyList<FindingRow> Findings { get; private init; } = [];
 
-    public static async Task<Health> ReadAsync(
-        Reading reading, IAdminClient controllers, ClusterDescription cluster, IReadOnlyCollection<WatchedTopic> topics,
-        StorageHealth storage)
+    public static Health Describe(HealthSnapshot snapshot, long now)
     {
-        bool isRefused = false;
-        MetadataQuorum? quorum = await reading.TryAsync("the controllers", ReadQuorumAsync);
-        TopicDescription[] suspects = [.. topics.Select(static one => one.Description).Where(IsSuspect)];
-        IReadOnlyList<PartitionReassignment>? moves = suspects is [] || quorum is null
-            ? null
-            : await reading.TryAsync("the reassignments", limit => controllers.ListPartitionReassignmentsAsync(null, limit));
-        PartitionHealth partitions = PartitionHealth.Judge(suspects, moves ?? []);
-        HealthReport report = HealthReport.Judge(cluster, partitions, quorum, storage);
-        string[] problems = [.. from one in report.Problems where !isRefused || one.Kind != "no-controller" select one.Text];
-        WatchedTopic? refusing = topics.FirstOrDefault(static one => one.CountBelowMinimum() > 0);
-        if (refusing is not null)
-            problems = [.. problems, $"Topics below min.insync.replicas refuse writes with acks=all, such as {refusing.Description.Name}."];
-        bool lacksController = quorum is null && !isRefused;
-        string brokers = report.BrokersUp < cluster.Brokers.Count
-            ? $"{report.BrokersUp} of {cluster.Brokers.Count} brokers {(report.BrokersUp == 1 ? "is" : "are")} up"
-            : report.BrokersUp == 1 ? "The broker is up" : $"All {report.BrokersUp} brokers are up";
-        bool hurtsClients = partitions.Offline.Length > 0 || refusing is not null || storage.Problems.Any(static one => one.HurtsClients);
-        string sentence = $"{brokers}, {Describe(partitions, storage)}.";
-        return new Health(
-            lacksController || hurtsClients ? "error" : problems.Length > 0 ? "warning" : "ok",
-            lacksController ? "No controller responds, so it is unknown which brokers are up." : sentence,
-            reading.Now,
-            problems)
+        HealthReport report = HealthJudge.Judge(snapshot);
+        Severity? worst = report.Findings.Max(static finding => (Severity?)finding.Severity);
+        string sentence = snapshot.LacksController
+            ? "No controller responds, so it is unknown which brokers are up."
+            : $"{DescribeBrokers(report.BrokersUp, snapshot.Cluster.Brokers.Count)}, {DescribeRest(report)}.";
+        return new Health(FindingRow.NameLevel(worst), sentence, now, [.. report.Problems.Select(static problem => problem.Text)])
         {
-            LacksController = lacksController,
+            LacksController = snapshot.LacksController,
+            Findings = [.. report.Findings.Select(FindingRow.Create)],
         };
-
-        // A missing permission, or a cluster with ZooKeeper, says nothing against the controllers.
-        async Task<MetadataQuorum> ReadQuorumAsync(CancellationToken limit)
-        {
-            try
-            {
-                return await controllers.DescribeMetadataQuorumAsync(limit);
-            }
-            catch (KafkaException e) when (!e.IsRetriable)
-            {
-                isRefused = true;
-                throw;
-            }
-        }
     }
 
     public Health Continue(Health before) =>
         (Level, Sentence) == (before.Level, before.Sentence) ? this with { Since = before.Since } : this;
 
-    private static string Describe(PartitionHealth partitions, StorageHealth storage) =>
-        partitions is { Offline: [], UnderReplicated: [] } && storage.Problems.Count > 0
-            ? $"but {NameTrouble(storage.Problems[0])} attention"
-            : $"and {Describe(partitions)}";
-
-    private static string NameTrouble(StorageProblem worst) =>
-        worst.Kind.StartsWith("dead-letters", StringComparison.Ordinal) ? "dead letters need" : "the storage needs";
-
-    private static string Describe(PartitionHealth partitions) => (partitions.Offline.Length, partitions.UnderReplicated.Length) switch
+    private static string DescribeBrokers(int? up, int all)
     {
-        (0, 0) => "all partitions are in sync",
-        (0, 1) => "1 partition is under-replicated",
-        (0, int count) => $"{count} partitions are under-replicated",
-        (1, _) => "1 partition has no leader",
-        (int count, _) => $"{count} partitions have no leader",
-    };
+        if (up < all) return $"{up} of {all} brokers {(up == 1 ? "is" : "are")} up";
+        return up == 1 ? "The broker is up" : $"All {up} brokers are up";
+    }
+
+    /// <summary>Names the one thing to look at first.</summary>
+    private static string DescribeRest(HealthReport report)
+    {
+        HealthFinding[] problems = [.. report.Findings.Where(static finding => finding.Severity == Severity.Problem)];
+        if (Array.Find(problems, static finding => finding.Area is HealthArea.Nodes or HealthArea.Brokers) is { } sick)
+            return $"but {NodeStates.Name(sick.Nodes)} {(sick.Nodes.Count == 1 ? "needs" : "need")} attention";
+        if (report.Partitions is null) return "but the state of the partitions is unknown";
+        if (Count(PartitionState.Offline, "has", "have") is { } offline) return $"and {offline} no leader";
+        if (Count(PartitionState.BelowMinimum, "refuses", "refuse") is { } refusing) return $"and {refusing} writes";
+        if (Count(PartitionState.UnderReplicated, "is", "are") is { } behind) return $"and {behind} under-replicated";
+        if (report.Findings.FirstOrDefault(static finding => finding.Area == HealthArea.Storage) is { } stored)
+        {
+            bool isOfLetters = stored.Kind.StartsWith("dead-letters", StringComparison.Ordinal);
+            return isOfLetters ? "but dead letters need attention" : "but the storage needs attention";
+        }
+        return report.Ailing.Count > 0 ? "and all partitions are in sync except on drained brokers" : "and all partitions are in sync";
+
+        string? Count(PartitionState state, string singular, string plural) => report.Ailing.Count(ailing => ailing.State == state) switch
+        {
+            0 => null,
+            1 => $"1 partition {singular}",
+            int count => $"{count} partitions {plural}",
+        };
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Sluice.Inspection.Health;
 
 namespace Sluice.WebConsole.Watching;
 
@@ -34,10 +35,20 @@ internal sealed class Reading(IAdminClient admin, TimeProvider time, Cancellatio
         catch (Exception e) when (e is KafkaException or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            if (e is KafkaException kafka && ConsoleMemory.IsRefusal(kafka.Error)) _notes[what] = ConsoleMemory.Advice;
-            _notes.TryAdd(what, e is KafkaException ? e.Message : $"There was no response within {LimitSeconds} seconds.");
+            NoteFailure(what, (e as KafkaException)?.Error, (e as KafkaException)?.Message);
             return null;
         }
+    }
+
+    /// <summary>Reads what <c>sluice cluster health</c> reads. Returns null if no broker responds.</summary>
+    /// <param name="controllers">Another client, for what only a controller knows.</param>
+    public async Task<HealthSnapshot?> ReadHealthAsync(IAdminClient controllers)
+    {
+        // The reader gives half of its time to the first step.
+        var reader = new HealthReader(admin, controllers, TimeSpan.FromSeconds(2 * LimitSeconds), time);
+        HealthSnapshot? snapshot = await reader.ReadAsync(cancellation);
+        foreach ((string what, Error? error) in reader.Unread) NoteFailure(what, error, error?.Reason);
+        return snapshot;
     }
 
     /// <summary>Passes on the items that succeed. Returns false if the whole call fails, or if the memory is used up.</summary>
@@ -83,6 +94,12 @@ internal sealed class Reading(IAdminClient admin, TimeProvider time, Cancellatio
         IReadOnlyList<ShareGroupOffset>? starts = await TryAsync(What, limit => Admin.ListShareGroupOffsetsAsync(group, limit));
         if (starts?.FirstOrDefault(static one => one.Error is not null)?.Error is { } error) Note(What, error.Reason);
         return starts;
+    }
+
+    private void NoteFailure(string what, Error? error, string? message)
+    {
+        if (error is not null && ConsoleMemory.IsRefusal(error)) _notes[what] = ConsoleMemory.Advice;
+        _notes.TryAdd(what, message ?? $"There was no response within {LimitSeconds} seconds.");
     }
 
     private static bool IsDeleted(ErrorCode code) =>

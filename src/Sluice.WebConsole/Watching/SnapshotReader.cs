@@ -1,4 +1,4 @@
-using Sluice.Inspection;
+using Sluice.Inspection.Health;
 
 namespace Sluice.WebConsole.Watching;
 
@@ -10,8 +10,8 @@ internal static class SnapshotReader
         Reading reading, IAdminClient controllers, ClusterSnapshot before, EndOffsetHistory ends)
     {
         long start = reading.Now;
-        if (await reading.TryAsync("the brokers", reading.Admin.DescribeClusterAsync) is not { } cluster
-            || await reading.TryAsync("the topics", reading.Admin.DescribeAllTopicsAsync) is not { } descriptions)
+        HealthSnapshot? examined = await reading.ReadHealthAsync(controllers);
+        if (examined is not { Cluster: var cluster, Topics: { } descriptions })
         {
             if (reading.LacksMemory)
             {
@@ -23,10 +23,13 @@ internal static class SnapshotReader
                     Health = new Health("warning", ConsoleMemory.Advice, start, []),
                 };
             }
+            Health unknown = examined is null
+                ? new Health("error", "The cluster does not respond.", start, [])
+                : Health.Describe(examined, start);
             return before with
             {
                 Freshness = before.Freshness with { Notes = reading.ListNotes(), LacksController = true },
-                Health = new Health("error", "The cluster does not respond.", start, []).Continue(before.Health),
+                Health = unknown.Continue(before.Health),
             };
         }
 
@@ -42,26 +45,14 @@ internal static class SnapshotReader
         TopicPartition[] consumed = [.. groups.Values.SelectMany(static one => one.Positions, static (_, position) => position.Partition)];
         ends.Add(consumed.Select(partition => (partition, topics.GetContents(partition).End)), now);
         await groupReader.MeasureAsync(groups.Values, topics);
-        await topics.ReadMinimumsAsync();
-        Health health = await Health.ReadAsync(reading, controllers, cluster, topics.Topics.Values, await ReadDisksAsync(reading, storage));
+        Health health = Health.Describe(examined, reading.Now);
         var fresh = new Freshness(now, 0, reading.ListNotes()) { LacksController = health.LacksController };
         ClusterSnapshot after = new ClusterSnapshot(fresh, cluster, health.Continue(before.Health))
         {
-            Topics = topics.Topics, Groups = groups, Storage = storage,
+            Topics = topics.Topics, Groups = groups, Storage = storage, Rules = examined.CreateRules(),
         }.Summarize(before);
         long items = descriptions.Sum(static topic => topic.Partitions.Count) + groups.Count + consumed.Length;
         long pauseMs = Math.Max(RefreshPause.ChooseMs(reading.Now - start, items), reading.LacksMemory ? RefreshPause.WithoutMemoryMs : 0);
         return after with { Freshness = after.Freshness with { IntervalMs = pauseMs } };
-    }
-
-    /// <summary>Asks only the brokers that have just told their sizes. The others have a note already.</summary>
-    private static async Task<StorageHealth> ReadDisksAsync(Reading reading, BrokerStorage[] brokers)
-    {
-        const string What = "the state of the disks";
-        TimeSpan patience = TimeSpan.FromSeconds(Reading.LimitSeconds - 1);
-        StorageHealth? read = await reading.TryAsync(
-            What, limit => StorageHealth.ReadAsync(reading.Admin, brokers.Select(static one => one.Broker), patience, limit));
-        if (read?.Unread is [int silent, ..]) reading.Note(What, $"Broker {silent} has not responded.");
-        return read ?? StorageHealth.Sound;
     }
 }

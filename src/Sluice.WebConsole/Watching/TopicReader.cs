@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Sluice.WebConsole.Watching;
 
 /// <summary>Reads the contents of partitions. Each broker is asked by itself, so that a dead one takes away only its own part.</summary>
@@ -7,8 +5,6 @@ internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription>
 {
     /// <summary>A broker handles a request in one piece, while producers on the same loop wait.</summary>
     private const int PartitionsPerRequest = 500;
-
-    private const int MostMinimums = 100;
 
     public Dictionary<string, WatchedTopic> Topics { get; } = descriptions.ToDictionary(
         static topic => topic.Name, static topic => new WatchedTopic(topic, new PartitionContents[topic.Partitions.Count]));
@@ -22,23 +18,6 @@ internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription>
 
     public async Task<BrokerStorage[]> ReadSizesAsync(IEnumerable<int> brokers) =>
         [.. (await Task.WhenAll(brokers.Distinct().Order().Select(ReadSizesAsync))).OfType<BrokerStorage>()];
-
-    /// <summary>Reads min.insync.replicas of the topics that are most likely below it.</summary>
-    public async Task ReadMinimumsAsync()
-    {
-        ConfigTarget[] targets =
-        [
-            .. Topics.Values.Select(static topic => topic.Description).Where(Health.IsSuspect)
-                .OrderBy(static topic => topic.Partitions.Min(static one => one.Leader is null ? int.MaxValue : one.InSync.Count))
-                .Take(MostMinimums).Select(static topic => ConfigTarget.Topic(topic.Name)),
-        ];
-        if (targets is []) return;
-        await reading.TryEachAsync("min.insync.replicas", limit => reading.Admin.DescribeConfigsAsync(targets, limit), (target, settings) =>
-        {
-            if (int.TryParse(settings.GetValueOrDefault("min.insync.replicas")?.Value, CultureInfo.InvariantCulture, out int minimum))
-                Topics[target.Name] = Topics[target.Name] with { MinInSync = minimum };
-        });
-    }
 
     public PartitionContents GetContents(TopicPartition partition) =>
         Topics.GetValueOrDefault(partition.Topic)?.GetContents(partition.Partition) ?? default;

@@ -1,4 +1,4 @@
-using Sluice.Inspection;
+using Sluice.Inspection.Health;
 
 namespace Sluice.WebConsole.Watching;
 
@@ -23,28 +23,35 @@ internal sealed record TopicRow(string Name, bool IsInternal, int Partitions, in
     public bool IsFailing { get; init; }
 
     /// <summary>The groups must have only their lag in this topic.</summary>
-    public static TopicRow Create(WatchedTopic topic, double? recordsPerSecond, IReadOnlyList<GroupRow> groups) => new(
-        topic.Description.Name,
-        topic.Description.IsInternal,
-        topic.Contents.Length,
-        topic.Description.Partitions is [var first, ..] ? first.Replicas.Count : 0,
-        topic.Sum(static one => one.End - one.Start),
-        topic.Sum(static one => one.TotalBytes))
+    public static TopicRow Create(WatchedTopic topic, PartitionRules rules, double? recordsPerSecond, IReadOnlyList<GroupRow> groups)
     {
-        TieredBytes = topic.Sum(static one => one.TieredBytes),
-        RecordsPerSecond = recordsPerSecond,
-        Groups = groups.Count,
-        Lag = groups.Max(static group => group.Lag),
-        LagSeconds = groups.Max(static group => group.LagSeconds),
-        Warnings = Health.IsSuspect(topic.Description) ? [.. Warn(topic)] : [],
-        IsFailing = topic.CountBelowMinimum() > 0 || topic.Description.Partitions.Any(static one => one.Leader is null),
-    };
-
-    private static IEnumerable<string> Warn(WatchedTopic topic)
-    {
-        PartitionHealth health = PartitionHealth.Judge([topic.Description], []);
-        if (health.Offline.Length > 0) yield return $"{health.Offline.Length} without a leader";
-        if (topic.CountBelowMinimum() is > 0 and int below) yield return $"{below} below min.insync.replicas";
-        else if (health.UnderReplicated.Length > 0) yield return $"{health.UnderReplicated.Length} under-replicated";
+        TopicDescription description = topic.Description;
+        PartitionState[] ailments = [.. AilingPartition.FindAll([description], rules).Select(static partition => partition.State)];
+        long? lag = groups.Max(static group => group.Lag ?? group.LagAtLeast);
+        bool isLagUnknown = lag == 0 && groups.Any(static group => group.LagAtLeast is not null);
+        return new TopicRow(
+            description.Name,
+            description.IsInternal,
+            topic.Contents.Length,
+            description.Partitions is [var first, ..] ? first.Replicas.Count : 0,
+            topic.Sum(static one => one.End - one.Start),
+            topic.Sum(static one => one.TotalBytes))
+        {
+            TieredBytes = topic.Sum(static one => one.TieredBytes),
+            RecordsPerSecond = recordsPerSecond,
+            Groups = groups.Count,
+            Lag = isLagUnknown ? null : lag,
+            LagSeconds = isLagUnknown ? null : groups.Max(static group => group.LagSeconds),
+            Warnings = [.. ailments.OrderDescending().CountBy(static state => state).Select(Label)],
+            IsFailing = ailments.Any(static state => state >= PartitionState.BelowMinimum),
+        };
     }
+
+    private static string Label(KeyValuePair<PartitionState, int> count) => $"{count.Value} " + count.Key switch
+    {
+        PartitionState.Offline => "without a leader",
+        PartitionState.BelowMinimum => "below min.insync.replicas",
+        PartitionState.UnderReplicated => "under-replicated",
+        _ => "with a drained replica",
+    };
 }

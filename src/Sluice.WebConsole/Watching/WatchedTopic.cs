@@ -3,13 +3,6 @@ namespace Sluice.WebConsole.Watching;
 /// <summary>A topic with the contents of its partitions, in the same order.</summary>
 internal sealed record WatchedTopic(TopicDescription Description, PartitionContents[] Contents)
 {
-    /// <summary>The value of min.insync.replicas, or 0 if it was not read.</summary>
-    public int MinInSync { get; init; }
-
-    /// <summary>Counts the partitions that have a leader, but refuse writes with acks=all.</summary>
-    public int CountBelowMinimum() =>
-        Description.Partitions.Count(one => one.Leader is not null && one.InSync.Count < Math.Min(MinInSync, one.Replicas.Count));
-
     public PartitionContents GetContents(int partition) => (uint)partition < Contents.Length ? Contents[partition] : default;
 
     /// <summary>Returns null if a part is missing.</summary>

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Sluice.Cli.Commands.Doctor;
 using Sluice.CliTests.Replay;
 using Sluice.Inspection;
+using Sluice.Inspection.Health;
 using Xunit;
 
 namespace Sluice.CliTests.Commands;
@@ -70,19 +71,30 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public void Voters_that_have_not_caught_up_lately_are_named()
-    {
-        Finding finding = ClusterFindings.JudgeQuorum(CreateQuorum(Noon, Noon.AddSeconds(-1), Noon.AddMinutes(-1), null));
-        Assert.Equal("Controller 1 leads 4 voters. These do not keep up: 3, 4.", finding.Message);
-    }
-
-    [Fact]
     public void A_partition_without_a_leader_is_a_problem_and_one_with_a_missing_replica_is_a_warning()
     {
         var topic = new TopicDescription("a", default, false, [new(0, 1, [1], [1]), new(1, null, [2], []), new(2, 1, [1, 2], [1])]);
+        HealthReport report = HealthJudge.Judge(new HealthSnapshot(new("id", 1, [])) { Topics = [topic] });
         Assert.Equal(
-            [(Verdict.Problem, "Without a leader: a-1."), (Verdict.Warning, "With replicas that are not in sync: a-2.")],
-            ClusterFindings.JudgePartitions(PartitionHealth.Judge([topic], [])).Select(static one => (one.Verdict, one.Message)));
+            [(Verdict.Problem, "no-leader"), (Verdict.Warning, "under-replicated")],
+            ClusterFindings.ShowPartitions(report).Select(static finding => (finding.Verdict, finding.Kind!)));
+    }
+
+    [Fact]
+    public void A_broker_that_hangs_is_not_blamed_on_its_advertised_listeners()
+    {
+        var port = new ProbedPort("kafka1", 9092, PortKind.Silent);
+        Finding finding = PortFindings.JudgeListener(new BrokerDescription(1, "kafka1", 9092, null, IsFenced: false), port, port);
+        Assert.DoesNotContain("advertised.listeners", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_listener_that_leads_clients_on_to_a_dead_address_is_named_as_swapped()
+    {
+        var first = new ProbedPort("localhost", 29092, PortKind.Broker);
+        Assert.Null(PortFindings.JudgeSwap(1, first, first with { Port = 9092 }));
+        Finding? swap = PortFindings.JudgeSwap(1, first, new ProbedPort("kafka", 9092, PortKind.UnknownHost));
+        Assert.Contains("swapped", swap?.Remedy, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -34,6 +34,10 @@ public sealed class LeavingTests
         Risks(Node(voters: 3, Partition([1, 2, 3], [1, 2, 3])) with { SilentBrokers = [3], SilentVoters = [3] }));
 
     [Fact]
+    public void A_sick_node_does_not_count_although_it_responds_and_is_in_sync() => Assert.Equal(
+        [("too-few-in-sync", false)], Risks(Node(voters: 3, Partition([1, 2, 3], [1, 2, 3])) with { SickBrokers = [3] }));
+
+    [Fact]
     public void Waiting_does_not_help_a_single_replica_or_a_quorum_of_two() =>
         Assert.Equal([("quorum", true), ("no-spare-replica", true)], Risks(Node(voters: 2, Partition([1], [1]))));
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Sluice.Inspection;
+using Sluice.Inspection.Health;
 using Sluice.Protocol;
 using Sluice.Testing;
 using Sluice.WebConsole.Watching;
@@ -113,12 +113,28 @@ public sealed class ClusterWatchTests
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);
         await using KafkaClient kafka = cluster.CreateClient();
         TopicDescription topic = await kafka.Admin.DescribeTopicAsync("orders", Token);
+        HealthSnapshot? snapshot = await new Reading(kafka.Admin, new StillClock(), Token).ReadHealthAsync(kafka.Admin);
 
-        Health health = await Health.ReadAsync(
-            new Reading(kafka.Admin, new StillClock(), Token), kafka.Admin, await kafka.Admin.DescribeClusterAsync(Token),
-            [new(topic with { Partitions = [topic.Partitions[0] with { Leader = null }] }, [])], StorageHealth.Sound);
+        TopicDescription leaderless = topic with { Partitions = [topic.Partitions[0] with { Leader = null }] };
+        Health health = Health.Describe(snapshot! with { Topics = [leaderless] }, now: 0);
 
         Assert.Equal(("error", "The broker is up, and 1 partition has no leader."), (health.Level, health.Sentence));
+    }
+
+    [Fact]
+    public async Task A_member_that_hangs_at_its_first_record_makes_the_lag_unknown()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders", 2), Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        DeliveryResult record = await kafka.ProduceAsync("orders", "value", Token);
+        await kafka.Admin.AlterGroupOffsetsAsync("billing", [new("orders", 1 - record.Partition, 0)], Token);
+        await using var records = kafka.ConsumeAsync<string>("orders", "billing", StartFrom.Beginning, Token).GetAsyncEnumerator(Token);
+        Assert.True(await records.MoveNextAsync());
+        await using var watch = new ClusterWatch(kafka, new StillClock(), NullLogger.Instance);
+
+        GroupRow group = Assert.Single((await watch.GetAsync(Token)).GroupRows);
+
+        Assert.Equal((null, null, 0), (group.Lag, group.LagSeconds, group.LagAtLeast));
     }
 
     [Fact]

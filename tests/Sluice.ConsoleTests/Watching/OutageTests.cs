@@ -20,7 +20,7 @@ public sealed class OutageTests
 
         await stopped.StopAsync(Token);
 
-        await WaitForTextAsync(console, "overview", $"down or starting: node {stopped.Id}.", "such as strict.", "not in sync: lenient-0");
+        await WaitForTextAsync(console, "overview", $"down or starting: node {stopped.Id}.", "replicas: strict-0", "lenient-0");
         await WaitForTextAsync(console, "topics?search=lenient", "1 under-replicated", "\"isFailing\":false");
         await WaitForTextAsync(console, "topics/strict", "1 below min.insync.replicas", "\"isFailing\":true");
         await WaitForTextAsync(console, "groups", "the whole lag");

@@ -1,10 +1,9 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
-using Sluice.Cli.Commands.Lookups;
-using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection;
+using Sluice.Inspection.Health;
 
 namespace Sluice.Cli.Commands.Clusters;
 
@@ -32,7 +31,8 @@ internal sealed class ClusterHealth : FriendlyCommand
         Add(_watch);
         Add(_untilHealthy);
         Add(_timeout);
-        Remarks = "The exit code is 0 if the cluster is healthy, 1 if it is not, and 5 if it cannot be reached.";
+        Remarks = "The exit code is 0 if the cluster is healthy, 1 if it is not, and 5 if it cannot be reached.\n"
+            + "Warnings, such as a drained node, leave it healthy. The verdict comes within 10 seconds.";
         Examples =
         [
             new("Check the cluster", "sluice cluster health"),
@@ -45,54 +45,50 @@ internal sealed class ClusterHealth : FriendlyCommand
         TimeSpan? timeout = run.Get(_timeout) is { } text ? InputText.ParseDuration(_timeout.Name, text) : null;
         if (timeout is not null && !run.Get(_untilHealthy)) throw CommandFailedException.Usage("--timeout needs --exit-when-healthy.");
         if (run.Get(_watch) || run.Get(_untilHealthy)) return await WatchAsync(run, timeout);
-        await using KafkaClient client = await run.ConnectAsync();
-        HealthReport report = await CheckAsync(client.Admin, CancellationToken.None);
-        run.Print(ToTable(report));
+        HealthReport report = await HealthCheck.RunAsync(run.ChooseCluster() with { Waits = null }, run.Terminal, CancellationToken.None);
+        run.Print(ToTable(report, run));
         return report.IsHealthy ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    private static Table ToTable(HealthReport report)
+    private static Table ToTable(HealthReport report, CommandRun run)
     {
-        var problems = new Table("kind", "problem");
-        foreach ((string kind, string text) in report.Problems) problems.Add(kind, text);
+        Func<IEnumerable<HealthFinding>, Table> list = run.Format == OutputFormat.Table ? ListForPeople : ListForPrograms;
         return Table.OfDetails(
             ("healthy", (Cell)report.IsHealthy with { Tint = report.IsHealthy ? Tint.Green : Tint.Red }),
             ("activeController", report.Controller),
             ("brokersUp", report.BrokersUp),
             ("partitions", Cell.Count(report.Partitions)),
-            ("problems", problems));
+            ("problems", list(report.Findings.Where(static finding => finding.Severity > Severity.Warning))),
+            ("warnings", list(report.Findings.Where(static finding => finding.Severity == Severity.Warning))));
     }
 
-    private static async Task<HealthReport> CheckAsync(IAdminClient admin, CancellationToken stop)
+    private static Table ListForPrograms(IEnumerable<HealthFinding> findings)
     {
-        MetadataQuorum? quorum = null;
-        try
-        {
-            quorum = await admin.DescribeMetadataQuorumAsync(stop).WaitAsync(OptionalReads.Limit, stop);
-        }
-        catch (Exception e) when (e is TimeoutException or KafkaException { IsRetriable: true })
-        {
-            // The report says that no controller answers.
-        }
-        ClusterDescription cluster = await admin.DescribeClusterAsync(stop);
-        TimeSpan patience = quorum is null ? TimeSpan.Zero : OptionalReads.Limit;
-        StorageHealth storage = await RollCall.AskBrokersAsync(admin, cluster, stop);
-        var report = HealthReport.Judge(cluster, await PartitionHealth.ReadAsync(admin, patience, stop), quorum, storage);
-        if (storage.Unread.Count == 0) return report;
-        string silent = Sentences.List([.. storage.Unread.Select(static id => $"node {id}")]);
-        return report with
-        {
-            Problems = [("broker-silent", $"Brokers that don't respond, or are still registering: {silent}."), .. report.Problems],
-        };
+        var table = new Table("kind", "problem", "severity", "nodes", "effect", "remedy");
+        foreach (HealthFinding finding in findings)
+            table.Add(finding.Kind, finding.Summary, finding.SeverityName, Cell.List(finding.Nodes), finding.Effect, finding.Remedy);
+        return table;
     }
 
-    /// <summary>Each check has a client of its own, because the cluster may have gone or come since the last one.</summary>
-    private static async Task<HealthReport> ConnectAndCheckAsync(ChosenCluster cluster, CancellationToken stop)
+    /// <summary>Three sentences side by side would fit no terminal, so each gets a line.</summary>
+    private static Table ListForPeople(IEnumerable<HealthFinding> findings)
+    {
+        var table = new Table("kind", "finding");
+        Cell blank = default(Cell) with { Text = "" };
+        foreach (HealthFinding finding in findings)
+        {
+            table.Add((Cell)finding.Kind with { Tint = finding.Severity == Severity.Problem ? Tint.Red : Tint.Yellow }, finding.Cause);
+            table.Add(blank, finding.Effect);
+            table.Add(blank, $"→ {finding.Remedy}");
+        }
+        return table;
+    }
+
+    private static async Task<HealthReport> CheckAgainAsync(ChosenCluster cluster, CancellationToken stop)
     {
         try
         {
-            await using KafkaClient client = await cluster.ConnectAsync<ClientConfig>(Output.Nowhere, stop);
-            return await CheckAsync(client.Admin, stop);
+            return await HealthCheck.RunAsync(cluster, Output.Nowhere, stop);
         }
         catch (Exception e) when (Failures.Explain(e) is { Code: ExitCode.Unreachable } failure)
         {
@@ -111,8 +107,8 @@ internal sealed class ClusterHealth : FriendlyCommand
         {
             while (true)
             {
-                HealthReport report = await ConnectAndCheckAsync(cluster, limit.Token);
-                view.Show(ToTable(report));
+                HealthReport report = await CheckAgainAsync(cluster, limit.Token);
+                view.Show(ToTable(report, run));
                 if (report.IsHealthy && run.Get(_untilHealthy)) return ExitCode.Ok;
                 await LiveView.PauseAsync(limit.Token);
             }

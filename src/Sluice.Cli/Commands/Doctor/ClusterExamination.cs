@@ -3,6 +3,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection;
+using Sluice.Inspection.Health;
 using Sluice.Protocol;
 
 namespace Sluice.Cli.Commands.Doctor;
@@ -28,16 +29,20 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
         properties.Set(ChosenCluster.AddressSetting, bootstrap.Address);
         yield return (await CheckAsync(IdentityCheck, LookAtLog, IdentifyAsync))[0];
         if (_cluster is not { } cluster) yield break;
-        Task<ProbedPort>[] probes = [.. cluster.Brokers.Select(ProbeAsync)];
+        BrokerDescription[] unfenced = [.. cluster.Brokers.Where(static broker => !broker.IsFenced)];
+        Task<ProbedPort>[] probes = [.. unfenced.Select(broker => new LoginProbe(properties, limit).ProbeAsync(broker.Host, broker.Port))];
+        Task<Examined> health = ReadHealthAsync(cluster);
         Task<Finding[]>[] checks =
         [
-            .. cluster.Brokers.Zip(probes, CheckListenerAsync),
+            .. unfenced.Zip(probes, CheckListenerAsync),
+            ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Brokers)),
+            ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Nodes)),
             CheckAsync(SecurityFindings.PermissionsCheck, LookAtLog, CheckPermissionsAsync),
-            CheckAsync(ClusterFindings.QuorumCheck, "Check that the majority of the controllers runs.", CheckQuorumAsync),
-            CheckAsync(ClusterFindings.PartitionsCheck, LookAtLog, CheckPartitionsAsync),
-            .. cluster.Brokers.Zip(probes, CheckDisksAsync),
-            CheckStorageAsync(cluster.Brokers, probes),
-            .. CoordinatorTopic.All.Select(topic => CheckTopicAsync(topic, cluster.Brokers, probes)),
+            ShowAsync(health, static found => [.. ClusterFindings.ShowQuorum(found.Report, found.Snapshot), .. found.JudgeClock()]),
+            ShowAsync(health, static found => ClusterFindings.ShowPartitions(found.Report)),
+            .. unfenced.Zip(probes, CheckDisksAsync),
+            ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Storage)),
+            .. CoordinatorTopic.All.Select(topic => CheckTopicAsync(topic, health)),
         ];
         foreach (Task<Finding[]> check in checks)
         {
@@ -51,16 +56,40 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
         return [Finding.Ok(IdentityCheck, $"The cluster {_cluster.Id} has {HumanText.FormatCount(_cluster.Brokers.Count, "broker")}.")];
     }
 
-    private Task<ProbedPort> ProbeAsync(BrokerDescription broker) => broker.IsFenced
-        ? Task.FromResult(new ProbedPort(broker.Host, broker.Port, PortKind.Unreachable))
-        : new LoginProbe(properties, limit).ProbeAsync(broker.Host, broker.Port);
+    private async Task<Examined> ReadHealthAsync(ClusterDescription cluster)
+    {
+        await using KafkaClient client = properties.CreateClient<ClientConfig>(Output.Nowhere);
+        await using KafkaClient controllers = properties.CreateClient<ClientConfig>(Output.Nowhere);
+
+        // The reader gives half of its time to the first step.
+        var reader = new HealthReader(client.Admin, controllers.Admin, limit * 2, TimeProvider.System);
+        HealthSnapshot snapshot = await reader.ReadAsync(cluster, CancellationToken.None);
+        return new Examined(snapshot, HealthJudge.Judge(snapshot));
+    }
+
+    private static async Task<Finding[]> ShowAsync(Task<Examined> health, Func<Examined, Finding[]> show) => show(await health);
 
     private async Task<Finding[]> CheckListenerAsync(BrokerDescription broker, Task<ProbedPort> probe)
     {
-        Finding listener = PortFindings.JudgeListener(broker, await probe, bootstrap);
-        return (await probe).Connection?.BrokerCertificate is { } certificate
+        ProbedPort advertised = await probe;
+        Finding listener = await FindSwapAsync(broker, advertised) ?? PortFindings.JudgeListener(broker, advertised, bootstrap);
+        return advertised.Connection?.BrokerCertificate is { } certificate
             ? [listener, SecurityFindings.JudgeCertificate(certificate, $"broker {broker.Id}")]
             : [listener];
+    }
+
+    /// <summary>Goes the way of a client one step further: asks the broker at its advertised address where it is.</summary>
+    private async Task<Finding?> FindSwapAsync(BrokerDescription broker, ProbedPort advertised)
+    {
+        if (advertised.Kind != PortKind.Broker) return null;
+        BrokerDescription? named = null;
+        await CheckAsync(PortFindings.ListenerCheck, LookAtLog, async (admin, deadline) =>
+        {
+            named = (await admin.Through(broker).DescribeClusterAsync(deadline)).Brokers.FirstOrDefault(other => other.Id == broker.Id);
+            return [];
+        });
+        if (named is null || (named.Host, named.Port) == (broker.Host, broker.Port)) return null;
+        return PortFindings.JudgeSwap(broker.Id, advertised, await new LoginProbe(properties, limit).ProbeAsync(named.Host, named.Port));
     }
 
     /// <summary>Finds only old ranges for administrators. In a cluster without an authorizer, everybody is one.</summary>
@@ -78,57 +107,31 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
         }
     }
 
-    private static async Task<Finding[]> CheckQuorumAsync(IAdminClient admin, CancellationToken deadline)
-    {
-        try
-        {
-            DateTimeOffset asked = TimeProvider.System.GetUtcNow();
-            MetadataQuorum quorum = await admin.DescribeMetadataQuorumAsync(deadline);
-            Finding? clock = ClusterFindings.JudgeClock(quorum, asked, TimeProvider.System.GetUtcNow());
-            return clock is null ? [ClusterFindings.JudgeQuorum(quorum)] : [ClusterFindings.JudgeQuorum(quorum), clock];
-        }
-        catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedVersion)
-        {
-            return [Finding.Ok(ClusterFindings.QuorumCheck, "The cluster shows no quorum. It may use ZooKeeper.")];
-        }
-    }
-
-    private async Task<Finding[]> CheckPartitionsAsync(IAdminClient admin, CancellationToken deadline) =>
-        [.. ClusterFindings.JudgePartitions(await PartitionHealth.ReadAsync(admin, limit / 2, deadline))];
-
     private async Task<Finding[]> CheckDisksAsync(BrokerDescription broker, Task<ProbedPort> probe)
     {
         if ((await probe).Kind != PortKind.Broker) return [];
         string remedy = $"Look at the log and the disks of broker {broker.Id}.";
         return await CheckAsync(ClusterFindings.DiskCheck, remedy, async (admin, deadline) =>
         {
-            var described = await admin.DescribeReplicaLogDirectoriesAsync([broker.Id], [], deadline);
+            var described = await admin.Through(broker).DescribeReplicaLogDirectoriesAsync([broker.Id], [], deadline);
             return [.. described[0].EnsureSuccess().Select(directory => ClusterFindings.JudgeDirectory(broker.Id, directory))];
         });
     }
 
-    /// <summary>Finds nothing if all is well. A broker that is silent has failed the check of its disks.</summary>
-    private async Task<Finding[]> CheckStorageAsync(IReadOnlyList<BrokerDescription> brokers, Task<ProbedPort>[] probes)
+    /// <summary>Only a broker itself tells its settings, so this needs one that has responded.</summary>
+    private async Task<Finding[]> CheckTopicAsync(CoordinatorTopic topic, Task<Examined> health)
     {
-        ProbedPort[] ports = await Task.WhenAll(probes);
-        IEnumerable<int> reached = brokers.Where((_, i) => ports[i].Kind == PortKind.Broker).Select(static broker => broker.Id);
-        return await CheckAsync(ClusterFindings.StorageCheck, LookAtLog, async (admin, deadline) =>
-            [.. ClusterFindings.JudgeStorage(await StorageHealth.ReadAsync(admin, reached, limit / 2, deadline))]);
-    }
-
-    /// <summary>Only a broker itself tells its settings, so this needs one that can be reached.</summary>
-    private async Task<Finding[]> CheckTopicAsync(
-        CoordinatorTopic topic, IReadOnlyList<BrokerDescription> brokers, Task<ProbedPort>[] probes)
-    {
-        int reached = Array.FindIndex(await Task.WhenAll(probes), static probe => probe.Kind == PortKind.Broker);
-        if (reached < 0) return [];
+        HealthSnapshot snapshot = (await health).Snapshot;
+        BrokerDescription? reached = snapshot.Cluster.Brokers.FirstOrDefault(
+            broker => !broker.IsFenced && snapshot.Reports.ContainsKey(broker.Id) && !snapshot.Storage.Unread.Contains(broker.Id));
+        if (reached is null || snapshot.Topics is not { } topics) return [];
+        if (topics.Any(existing => existing.Name == topic.Name)) return [Finding.Ok(topic.Check, $"{topic.Name} exists.")];
         return await CheckAsync(topic.Check, LookAtLog, async (admin, deadline) =>
         {
-            if ((await admin.ListTopicsAsync(includeInternal: true, deadline)).Contains(topic.Name))
-                return [Finding.Ok(topic.Check, $"{topic.Name} exists.")];
-            var settings = await admin.DescribeConfigAsync(ConfigTarget.Broker(brokers[reached].Id), deadline);
+            var settings = await admin.Through(reached).DescribeConfigAsync(ConfigTarget.Broker(reached.Id), deadline);
             string? text = settings.GetValueOrDefault(topic.FactorSetting)?.Value;
-            return int.TryParse(text, CultureInfo.InvariantCulture, out int factor) ? [topic.Judge(factor, brokers.Count)] : [];
+            int brokers = snapshot.Cluster.Brokers.Count;
+            return int.TryParse(text, CultureInfo.InvariantCulture, out int factor) ? [topic.Judge(factor, brokers)] : [];
         });
     }
 
@@ -143,7 +146,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
         }
         catch (KafkaException e) when (e.Error.IsAuthorizationFailure)
         {
-            return [Finding.Warning(name, e.Error.Reason, "This was not checked. Ask for the right to describe the cluster.")];
+            return [Finding.Warning(name, e.Error.Reason, ClusterFindings.NotChecked)];
         }
         catch (KafkaException e)
         {
@@ -153,5 +156,12 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
         {
             return [Finding.Problem(name, $"The cluster has not answered within {HumanText.FormatDuration(limit)}.", remedy)];
         }
+    }
+
+    private sealed record Examined(HealthSnapshot Snapshot, HealthReport Report)
+    {
+        public Finding[] JudgeClock() =>
+            Snapshot is { Quorum: { } quorum, QuorumTimes: var (asked, answered) }
+            && ClusterFindings.JudgeClock(quorum, asked, answered) is { } clock ? [clock] : [];
     }
 }

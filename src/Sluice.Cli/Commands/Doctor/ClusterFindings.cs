@@ -1,31 +1,50 @@
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection;
+using Sluice.Inspection.Health;
+using Sluice.Protocol;
 
 namespace Sluice.Cli.Commands.Doctor;
 
-/// <summary>Judges what a cluster says about itself.</summary>
+/// <summary>Shows the findings of <see cref="HealthJudge"/> as checks. Only this machine's clock and free space are judged here.</summary>
 internal static class ClusterFindings
 {
     public const string QuorumCheck = "quorum";
     public const string PartitionsCheck = "partitions";
     public const string DiskCheck = "disk";
     public const string StorageCheck = "storage";
+    public const string NotChecked = "This was not checked. Ask for the right to describe the cluster.";
 
-    private const int MaxNamed = 3;
     private const long FullBytes = 100L << 20;
     private const double LeastFreeShare = 0.1;
 
     private static readonly TimeSpan LargestSkew = TimeSpan.FromSeconds(2);
 
-    public static Finding JudgeQuorum(MetadataQuorum quorum)
+    /// <summary>Returns the findings about an area. Only what hurts clients is a problem for the doctor.</summary>
+    public static Finding[] Show(HealthReport report, HealthArea area) =>
+    [
+        .. from finding in report.Findings
+           where finding.Area == area
+           let verdict = finding.Severity == Severity.Problem ? Verdict.Problem : Verdict.Warning
+           select new Finding(NameCheck(area), verdict, $"{finding.Cause} {finding.Effect}", finding.Remedy)
+           {
+               Kind = finding.Kind,
+               Nodes = finding.Nodes,
+           },
+    ];
+
+    public static Finding[] ShowQuorum(HealthReport report, HealthSnapshot snapshot)
     {
-        int[] behind = QuorumHealth.FindLagging(quorum);
-        string message = $"Controller {quorum.LeaderId} leads {HumanText.FormatCount(quorum.Voters.Count, "voter")}.";
-        return behind.Length == 0 ? Finding.Ok(QuorumCheck, message) : Finding.Warning(
-            QuorumCheck,
-            $"{message} These do not keep up: {string.Join(", ", behind)}.",
-            "Start them, or look at their logs. The cluster stops when it loses the majority of its voters.");
+        if (Show(report, HealthArea.Quorum) is [_, ..] findings) return findings;
+        if (snapshot.Quorum is { } quorum)
+            return [Finding.Ok(QuorumCheck, $"Controller {quorum.LeaderId} leads {HumanText.FormatCount(quorum.Voters.Count, "voter")}.")];
+        return snapshot.QuorumRefusal is { Code: not ErrorCode.UnsupportedVersion } refusal
+            ? [Finding.Warning(QuorumCheck, refusal.Reason, NotChecked)]
+            : [Finding.Ok(QuorumCheck, "The cluster shows no quorum. It may use ZooKeeper.")];
     }
+
+    public static Finding[] ShowPartitions(HealthReport report) => Show(report, HealthArea.Partitions) is [_, ..] findings
+        ? findings
+        : [Finding.Ok(PartitionsCheck, $"{HumanText.FormatCount(report.Partitions ?? 0, "partition")}, none offline or under-replicated.")];
 
     /// <summary>Compares the clock of the active controller with that of this machine. Returns null if it doesn't tell its time.</summary>
     /// <param name="quorum">The response.</param>
@@ -42,31 +61,6 @@ internal static class ClusterFindings
             "Synchronize both with NTP. Producers stamp records with their own time, and brokers delete records by it.");
     }
 
-    public static IEnumerable<Finding> JudgePartitions(PartitionHealth partitions)
-    {
-        (int count, TopicPartition[] offline, TopicPartition[] behind) = partitions;
-        if (offline.Length > 0)
-        {
-            yield return Finding.Problem(
-                PartitionsCheck,
-                $"Without a leader: {Sentences.List(offline, MaxNamed)}.",
-                "Start all brokers with their replicas, because the election may wait for any. 'sluice topic describe TOPIC' names them. "
-                + "If one is gone for good, an unclean election gives up the records that only it had: see kafka-leader-election --help.");
-        }
-        if (behind.Length > 0)
-        {
-            yield return Finding.Warning(
-                PartitionsCheck,
-                $"With replicas that are not in sync: {Sentences.List(behind, MaxNamed)}.",
-                "Start the brokers that are down. Replicas that are new, were stopped or are being repaired catch up by themselves.");
-        }
-        if (offline.Length + behind.Length > 0) yield break;
-        yield return Finding.Ok(PartitionsCheck, $"{HumanText.FormatCount(count, "partition")}, none offline or under-replicated.");
-    }
-
-    public static IEnumerable<Finding> JudgeStorage(StorageHealth storage) => storage.Problems.Select(static problem =>
-        new Finding(StorageCheck, problem.HurtsClients ? Verdict.Problem : Verdict.Warning, problem.Text, problem.Remedy));
-
     public static Finding JudgeDirectory(int broker, LogDirectoryDescription directory)
     {
         string name = $"{directory.Path} of broker {broker}";
@@ -79,4 +73,13 @@ internal static class ClusterFindings
             : free < total * LeastFreeShare ? Finding.Warning(DiskCheck, message, Remedy)
             : Finding.Ok(DiskCheck, message);
     }
+
+    private static string NameCheck(HealthArea area) => area switch
+    {
+        HealthArea.Nodes => "node",
+        HealthArea.Brokers => PortFindings.ListenerCheck,
+        HealthArea.Quorum => QuorumCheck,
+        HealthArea.Partitions => PartitionsCheck,
+        _ => StorageCheck,
+    };
 }

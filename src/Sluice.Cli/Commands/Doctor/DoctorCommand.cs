@@ -54,7 +54,7 @@ internal sealed class DoctorCommand : FriendlyCommand
         int problems = findings.Count(static one => one.Verdict == Verdict.Problem);
         int warnings = findings.Count(static one => one.Verdict == Verdict.Warning);
         if (isForPeople) run.Say($"{HumanText.FormatCount(problems, "problem")}, {HumanText.FormatCount(warnings, "warning")}.");
-        else run.Print(Finding.ToTable(findings));
+        else run.Print(Finding.ToTableWithKinds(findings));
         return problems == 0 ? ExitCode.Ok
             : findings.Exists(static one => one is { Check: SettingsCheck, Verdict: Verdict.Problem }) ? ExitCode.Usage
             : findings.Exists(static one => one is { Check: ClusterExamination.IdentityCheck, Verdict: Verdict.Ok }) ? ExitCode.Failed
@@ -70,18 +70,39 @@ internal sealed class DoctorCommand : FriendlyCommand
         if (OperatingSystem.IsLinux()) yield return CheckOpenFiles(ProcessCalls.DescriptorLimit().Value);
         chosen.ShortenTokenRetries();
 
+        // A broker that hangs in the TLS handshake must not get more time than any other step.
+        string limitMs = ((long)Math.Ceiling(limit.TotalMilliseconds)).ToString(CultureInfo.InvariantCulture);
+        chosen.Properties.SetDefault("socket.connection.setup.timeout.ms", limitMs);
+
         // The client has checked the form of the addresses.
         var probe = new LoginProbe(chosen.Properties, limit);
-        ProbedPort[] ports = await Task.WhenAll(AddressList.Split(chosen.Address)
-            .Select(one => probe.ProbeAsync(one.Host, int.Parse(one.Port, CultureInfo.InvariantCulture))));
-        ProbedPort? working = Array.Find(ports, static port => port.Kind == PortKind.Broker);
+        Task<ProbedPort>[] probes =
+        [
+            .. from address in AddressList.Split(chosen.Address)
+               select probe.ProbeAsync(address.Host, int.Parse(address.Port, CultureInfo.InvariantCulture)),
+        ];
+        ProbedPort? working = await FindWorkingAsync(probes);
+
+        // The examination begins while silent addresses are still waited for.
+        Task<List<Finding>>? examining = working is null
+            ? null
+            : new ClusterExamination(chosen.Properties.Copy(), working, limit).RunAsync().ToListAsync().AsTask();
 
         // A client needs only one address that works.
-        foreach (Finding finding in ports.SelectMany(PortFindings.JudgeBootstrap))
+        foreach (Finding finding in (await Task.WhenAll(probes)).SelectMany(PortFindings.JudgeBootstrap))
             yield return working is not null && finding.Verdict == Verdict.Problem ? finding with { Verdict = Verdict.Warning } : finding;
         if (working is null) yield break;
         yield return PortFindings.JudgeVersions(working);
-        await foreach (Finding finding in new ClusterExamination(chosen.Properties, working, limit).RunAsync()) yield return finding;
+        foreach (Finding finding in await examining!) yield return finding;
+    }
+
+    private static async Task<ProbedPort?> FindWorkingAsync(Task<ProbedPort>[] probes)
+    {
+        await foreach (Task<ProbedPort> probe in Task.WhenEach(probes))
+        {
+            if (await probe is { Kind: PortKind.Broker } working) return working;
+        }
+        return null;
     }
 
     /// <summary>Only the names of the settings are shown, because their values may be secrets.</summary>

@@ -12,6 +12,12 @@ internal sealed record Finding(string Check, Verdict Verdict, string Message, st
 {
     private const int CheckWidth = 12;
 
+    /// <summary>The kind under which <c>sluice cluster health</c> shows the same finding, or null.</summary>
+    public string? Kind { get; init; }
+
+    /// <summary>The nodes at fault, as far as they are known.</summary>
+    public IReadOnlyList<int> Nodes { get; init; } = [];
+
     public static Finding Ok(string check, string message) => new(check, Verdict.Ok, message, null);
 
     public static Finding Warning(string check, string message, string remedy) => new(check, Verdict.Warning, message, remedy);
@@ -22,6 +28,18 @@ internal sealed record Finding(string Check, Verdict Verdict, string Message, st
     {
         var table = new Table("check", "status", "message", "remedy");
         foreach (Finding one in findings) table.Add(one.Check, one.Verdict.ToString().ToLowerInvariant(), one.Message, one.Remedy);
+        return table;
+    }
+
+    /// <summary>Like <see cref="ToTable"/>, for findings of a running cluster.</summary>
+    public static Table ToTableWithKinds(IEnumerable<Finding> findings)
+    {
+        var table = new Table("check", "status", "message", "remedy", "kind", "nodes");
+        foreach (Finding finding in findings)
+        {
+            string status = finding.Verdict.ToString().ToLowerInvariant();
+            table.Add(finding.Check, status, finding.Message, finding.Remedy, finding.Kind, Cell.List(finding.Nodes));
+        }
         return table;
     }
 

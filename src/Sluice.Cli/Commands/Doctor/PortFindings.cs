@@ -8,6 +8,8 @@ namespace Sluice.Cli.Commands.Doctor;
 /// <summary>Judges what was found at the addresses of a cluster.</summary>
 internal static class PortFindings
 {
+    public const string ListenerCheck = "listener";
+
     private const string UseClientPort = "Use the port of a listener for clients, usually 9092.";
 
     /// <summary>No client works without these.</summary>
@@ -30,15 +32,18 @@ internal static class PortFindings
     /// <param name="bootstrap">The address at which the cluster was found.</param>
     public static Finding JudgeListener(BrokerDescription broker, ProbedPort advertised, ProbedPort bootstrap)
     {
-        const string Check = "listener";
+        const string Check = ListenerCheck;
         int id = broker.Id;
-        if (broker.IsFenced)
-            return Finding.Warning(Check, $"Broker {id} does not run.", $"Start it. If it is gone for good: sluice cluster remove {id}.");
         string remedy = $"Set advertised.listeners of broker {id} to an address that clients can reach, and restart it.";
         string claim = $"Broker {id} tells clients to use {advertised.Address}";
         if (FindObstacle(advertised) is { } obstacle)
         {
-            string advice = advertised.Kind == PortKind.LoginFailed ? obstacle.Remedy! : $"Check that it runs. If so: {remedy}";
+            string advice = advertised.Kind switch
+            {
+                PortKind.LoginFailed => obstacle.Remedy!,
+                PortKind.Silent => $"The port is open, so broker {id} probably hangs. Check its process and its disks, and read its log.",
+                _ => $"Check that it runs. If so: {remedy}",
+            };
             return Finding.Problem(Check, $"{claim}. {obstacle.Message}", advice);
         }
         if (advertised.IsLoopback && !bootstrap.IsLoopback)
@@ -50,6 +55,22 @@ internal static class PortFindings
         }
         return Finding.Ok(Check, $"Broker {id} can be reached at {advertised.Address}.");
     }
+
+    /// <summary>
+    /// Judges a broker that names another address for itself when it is asked at its advertised one. A client follows the second address
+    /// after its next refresh of the metadata. Returns null if that one works too.
+    /// </summary>
+    /// <param name="id">The broker.</param>
+    /// <param name="first">The address that the bootstrap server has named.</param>
+    /// <param name="second">What is at the address that was named there.</param>
+    public static Finding? JudgeSwap(int id, ProbedPort first, ProbedPort second) => FindObstacle(second) is { } obstacle
+        ? Finding.Problem(
+            ListenerCheck,
+            $"Broker {id} tells clients to use {first.Address}, but that port belongs to another of its listeners, which tells them to use "
+            + $"{second.Address}. {obstacle.Message}",
+            $"The listeners look swapped. In advertised.listeners of broker {id}, give each name an address that leads to the port of the "
+            + "same name in listeners, and restart it.")
+        : null;
 
     public static Finding JudgeVersions(ProbedPort broker)
     {

@@ -12,10 +12,10 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
     public const string AddressSetting = "bootstrap.servers";
     public const string AddressVariable = "SLUICE_BOOTSTRAP_SERVER";
     public const string DefaultAddress = "localhost:9092";
+    public const string TimeoutSetting = "default.api.timeout.ms";
 
     private const string DefaultOrigin = "the default";
     private const string ProviderOutageId = "SLU8005";
-    private const string TimeoutSetting = "default.api.timeout.ms";
 
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
 

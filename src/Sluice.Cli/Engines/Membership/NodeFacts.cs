@@ -15,6 +15,9 @@ internal sealed record NodeFacts(int Id, ClusterDescription Cluster, MetadataQuo
     /// <summary>The brokers that don't respond, although they are not fenced yet.</summary>
     public IReadOnlyList<int> SilentBrokers { get; init; } = [];
 
+    /// <summary>The brokers with a finding such as a disk that hangs. They may be in an ISR, but no write can count on them.</summary>
+    public IReadOnlyList<int> SickBrokers { get; init; } = [];
+
     /// <summary>The voters that don't follow the leader.</summary>
     public IReadOnlyList<int> SilentVoters { get; init; } = [];
 

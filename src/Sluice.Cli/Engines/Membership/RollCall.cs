@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Inspection;
+using Sluice.Inspection.Health;
 
 namespace Sluice.Cli.Engines.Membership;
 
@@ -21,12 +22,23 @@ internal static class RollCall
         StorageHealth answers = await AskBrokersAsync(admin, cluster, stop);
         return new NodeFacts(nodeId, cluster, quorum, await ReadPartitionsAsync(admin, nodeId, stop))
         {
-            SilentBrokers = answers.Unread, SilentVoters = silentVoters,
+            SilentBrokers = answers.Unread, SilentVoters = silentVoters, SickBrokers = await FindSickAsync(admin, cluster, stop),
         };
     }
 
+    /// <summary>Returns the nodes that respond, but of which a broker says that their disk or their links don't work.</summary>
+    private static async Task<int[]> FindSickAsync(IAdminClient admin, ClusterDescription cluster, CancellationToken stop)
+    {
+        BrokerReport?[] reports = await Task.WhenAll(
+            from broker in cluster.Brokers
+            where !broker.IsFenced
+            select BrokerReport.ReadAsync(admin, cluster.Id, broker, BrokerPatience, TimeProvider.System, stop));
+        IEnumerable<ReportedFinding> findings = reports.SelectMany(static report => report?.View.Findings ?? []);
+        return [.. findings.Where(NodeFindingKinds.HindersWork).Select(static finding => finding.Node).Distinct()];
+    }
+
     /// <summary>Asks each broker that is not fenced. It asks twice, so that a pause of this process isn't blamed on them.</summary>
-    public static async Task<StorageHealth> AskBrokersAsync(IAdminClient admin, ClusterDescription cluster, CancellationToken stop)
+    private static async Task<StorageHealth> AskBrokersAsync(IAdminClient admin, ClusterDescription cluster, CancellationToken stop)
     {
         int[] unfenced = [.. from broker in cluster.Brokers where !broker.IsFenced select broker.Id];
         StorageHealth first = await StorageHealth.ReadAsync(admin, unfenced, BrokerPatience, stop);

@@ -21,11 +21,13 @@ internal sealed record StopRisk(string Kind, string Text, bool IsLasting)
         // A running replica that is behind counts too: it may be the one for which the partition waits.
         ILookup<bool, TopicPartition> byLackOfSpare = node.Partitions
             .Where(partition => node.IsServing(node.Id) || partition.State.InSync.Contains(node.Id))
-            .Where(partition => partition.State.InSync.Count(id => id != node.Id && node.IsServing(id)) < partition.Needed)
+            .Where(partition => partition.State.InSync.Count(CanStandIn) < partition.Needed)
             .ToLookup(static partition => partition.State.Replicas.Count == partition.Needed, static partition => partition.Name);
         Add("too-few-in-sync", "Partitions that would have too few replicas in sync", isLasting: false);
         Add("no-spare-replica", "Partitions that have only one replica, or need all for min.insync.replicas", isLasting: true);
         return risks;
+
+        bool CanStandIn(int id) => id != node.Id && node.IsServing(id) && !node.SickBrokers.Contains(id);
 
         void Add(string kind, string what, bool isLasting)
         {

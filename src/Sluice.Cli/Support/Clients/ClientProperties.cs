@@ -61,6 +61,13 @@ internal sealed class ClientProperties
         return this;
     }
 
+    public ClientProperties Copy()
+    {
+        var copy = new ClientProperties { UsesTransactions = UsesTransactions, UsesJaasFile = UsesJaasFile };
+        foreach ((string name, string value) in _values) copy.Set(name, value);
+        return copy;
+    }
+
     /// <summary>Returns a copy in which <c>config.providers</c> have done their work. A saved context keeps the placeholders.</summary>
     public ClientProperties Resolve()
     {

@@ -9,6 +9,19 @@ public interface IClusterAdmin
     /// </summary>
     Task<ClusterDescription> DescribeClusterAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Returns what one broker finds wrong with the nodes, such as a disk that hangs or a link that is cut. It needs no controller. Brokers
+    /// see different things, so ask each with <see cref="Through"/>. Unlike other calls, it fails at once if the broker can't be reached.
+    /// </summary>
+    Task<ClusterFindingsDescription> DescribeFindingsAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>
+    /// Returns a client that sends to this broker whatever any broker could handle, also if the broker is fenced. Requests for a certain
+    /// leader, coordinator or broker still go there. It shares the connections of this client, and needs no disposing.
+    /// </summary>
+    IAdminClient Through(BrokerDescription broker) => throw new NotSupportedException();
+
     /// <summary>Removes a broker that will not come back from the metadata of the cluster. Stop it first. It needs Kafka 2.8.</summary>
     Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken = default);
 

@@ -81,14 +81,17 @@ export function OverviewPage() {
   );
 }
 
-function Health({ level, sentence, since, problems }: Overview["health"]) {
+function Health({ level, sentence, since, findings }: Overview["health"]) {
   return (
     <Notice tone={tones[level]}>
       <strong>{sentence}</strong> {level !== "ok" && `Since ${format.time(since)}.`}
-      {problems.length > 0 && (
+      {findings.length > 0 && (
         <ul>
-          {problems.map(problem => (
-            <li key={problem}>{problem}</li>
+          {findings.map(({ kind, level, nodes, cause, effect, remedy }) => (
+            <li key={`${kind} ${nodes.join()}`}>
+              <Badge tone={tones[level]}>{kind}</Badge> {cause} {effect}
+              <br />→ {remedy}
+            </li>
           ))}
         </ul>
       )}

@@ -7,7 +7,7 @@ export type Level = "ok" | "info" | "warning" | "error";
 export interface Overview {
   freshness: Freshness;
   clusterId: string;
-  health: { level: Level; sentence: string; since: number; problems: string[] };
+  health: { level: Level; sentence: string; since: number; problems: string[]; findings: Finding[] };
   brokers: number;
   brokersUp: number;
   topics: number;
@@ -20,6 +20,15 @@ export interface Overview {
   busiestTopics: TopicRow[];
   laggingGroups: GroupRow[];
   events: { time: number; level: Level; text: string }[];
+}
+
+export interface Finding {
+  kind: string;
+  level: Level;
+  nodes: number[];
+  cause: string;
+  effect: string;
+  remedy: string;
 }
 
 export interface BrokerStorage {

@@ -55,10 +55,19 @@ export function PartitionsTab({ topic, id, partitions, freshness }: TopicDetails
   );
 }
 
-function Health({ leader, replicas, inSync }: Partition) {
-  if (leader == null) return <Badge tone="bad">Offline</Badge>;
-  const behind = replicas.filter(broker => !inSync.includes(broker));
-  return behind.length === 0 ? <Badge tone="good">In sync</Badge> : <Badge tone="warn">Out of sync on {behind.join(", ")}</Badge>;
+function Health({ state, missing }: Partition) {
+  switch (state) {
+    case "Offline":
+      return <Badge tone="bad">Offline</Badge>;
+    case "BelowMinimum":
+      return <Badge tone="bad">Below min.insync.replicas</Badge>;
+    case "UnderReplicated":
+      return <Badge tone="warn">Out of sync on {missing.join(", ")}</Badge>;
+    case "Drained":
+      return <Badge>Drained on {missing.join(", ")}</Badge>;
+    case "InSync":
+      return <Badge tone="good">In sync</Badge>;
+  }
 }
 
 function AddPartitionsDialog({ topic: { name, partitions }, onClose }: { topic: TopicRow; onClose: () => void }) {

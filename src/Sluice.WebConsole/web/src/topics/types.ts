@@ -24,6 +24,8 @@ export interface Partition {
   leader: number | null;
   replicas: number[];
   inSync: number[];
+  state: "InSync" | "Drained" | "UnderReplicated" | "BelowMinimum" | "Offline";
+  missing: number[];
   start: Offset | null;
   end: Offset | null;
   sizeBytes: number | null;

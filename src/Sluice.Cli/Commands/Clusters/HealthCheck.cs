@@ -1,0 +1,46 @@
+using System.Globalization;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Support.Clients;
+using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
+using Sluice.Inspection.Health;
+
+namespace Sluice.Cli.Commands.Clusters;
+
+/// <summary>
+/// Connects to a cluster and has it judged, all within one time limit. Each check has clients of its own, because the cluster may have
+/// gone or come since the last one.
+/// </summary>
+internal static class HealthCheck
+{
+    /// <summary>With the start of the program, that stays below ten seconds.</summary>
+    private static readonly TimeSpan UsualLimit = TimeSpan.FromSeconds(9);
+
+    public static async Task<HealthReport> RunAsync(ChosenCluster chosen, Output output, CancellationToken stop)
+    {
+        TimeProvider time = TimeProvider.System;
+        long start = time.GetTimestamp();
+        TimeSpan limit = ChooseLimit(chosen.Properties);
+        await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(output, stop);
+        await using KafkaClient controllers = chosen.Properties.CreateClient<ClientConfig>(Output.Nowhere);
+        var reader = new HealthReader(client.Admin, controllers.Admin, limit - time.GetElapsedTime(start), time);
+        HealthSnapshot snapshot = await reader.ReadAsync(stop) ?? throw Explain(chosen, reader.Unread.Values.FirstOrDefault());
+
+        // A user who may not describe the cluster sees too little for "healthy".
+        if (snapshot.QuorumRefusal is { IsAuthorizationFailure: true } refusal) throw Failures.Explain(refusal);
+        return HealthJudge.Judge(snapshot);
+    }
+
+    private static CommandFailedException Explain(ChosenCluster chosen, Error? error) => error is not null
+        ? Failures.Explain(error)
+        : new($"The cluster at {chosen.Describe()} has not responded in time.\n'sluice doctor' looks closer.")
+        {
+            Code = ExitCode.Unreachable,
+        };
+
+    /// <summary>As for every command, a <c>default.api.timeout.ms</c> that is set replaces the short limit.</summary>
+    private static TimeSpan ChooseLimit(ClientProperties settings) =>
+        int.TryParse(settings.Values.GetValueOrDefault(ChosenCluster.TimeoutSetting), CultureInfo.InvariantCulture, out int ms) && ms > 0
+            ? TimeSpan.FromMilliseconds(ms)
+            : UsualLimit;
+}

@@ -1,0 +1,14 @@
+namespace Sluice.Inspection.Health;
+
+/// <summary>What a finding is about.</summary>
+internal enum HealthArea
+{
+    /// <summary>What the nodes have found out about themselves and each other.</summary>
+    Nodes,
+
+    /// <summary>Whether brokers run and respond.</summary>
+    Brokers,
+    Quorum,
+    Partitions,
+    Storage,
+}

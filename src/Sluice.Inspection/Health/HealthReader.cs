@@ -1,0 +1,173 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+
+namespace Sluice.Inspection.Health;
+
+/// <summary>
+/// Reads one snapshot within a time limit, whichever nodes hang. Each step may take half of the time that is left. The brokers are chosen
+/// here, because a client would stay with one that responds quickly but is cut off from the others.
+/// </summary>
+/// <param name="admin">The cluster.</param>
+/// <param name="controllers">Another client. A request that waits for a controller holds up all others on its connection.</param>
+/// <param name="limit">The time for everything. It begins now.</param>
+/// <param name="time">The clock.</param>
+internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers, TimeSpan limit, TimeProvider time)
+{
+    private const string TopicsPart = "the topics";
+    private const string QuorumPart = "the controllers";
+
+    /// <summary>How many brokers get their turn within the time of a step, if none responds.</summary>
+    private const int Hedges = 4;
+
+    /// <summary>The settings of a topic are some kilobytes, and all topics may be suspect at once.</summary>
+    private const int MostSuspects = 200;
+
+    /// <summary>A fenced broker is usually down, so its silence is no news, and not worth a long wait.</summary>
+    private static readonly TimeSpan FencedPatience = TimeSpan.FromSeconds(1);
+
+    private readonly long _start = time.GetTimestamp();
+    private readonly ConcurrentDictionary<string, Error?> _unread = new();
+
+    /// <summary>What could not be read, such as "the topics", with the error. That is null if the time has run out.</summary>
+    public IReadOnlyDictionary<string, Error?> Unread => _unread;
+
+    private TimeSpan StepLimit => TimeSpan.FromTicks(Math.Max(0, (limit - time.GetElapsedTime(_start)).Ticks) / 2);
+
+    /// <summary>Returns null if no broker lists the brokers.</summary>
+    public async Task<HealthSnapshot?> ReadAsync(CancellationToken stop) =>
+        await AskAnyAsync("the brokers", [admin], static (any, token) => any.DescribeClusterAsync(token), stop) is { } cluster
+            ? await ReadAsync(cluster, stop)
+            : null;
+
+    /// <param name="cluster">The brokers, as any of them has described them.</param>
+    /// <param name="stop">Cancels the requests.</param>
+    public async Task<HealthSnapshot> ReadAsync(ClusterDescription cluster, CancellationToken stop)
+    {
+        TimeSpan patience = StepLimit;
+        Task<BrokerReport?>[] asking =
+        [
+            .. cluster.Brokers.Select(broker => BrokerReport.ReadAsync(
+                admin, cluster.Id, broker, broker.IsFenced && FencedPatience < patience ? FencedPatience : patience, time, stop)),
+        ];
+
+        // Each broker gets its turn, because it isn't known yet which of them hang.
+        Task<QuorumReport?> askingQuorum = TryAsync(QuorumPart, ListQuorumAttempts(asking), Math.Max(asking.Length + 1, Hedges), stop);
+        await Task.WhenAll([.. asking, (Task)askingQuorum]);
+
+        BrokerReport[] reports = BrokerReport.SortByTrust((await Task.WhenAll(asking)).OfType<BrokerReport>());
+        IAdminClient[] witnesses = [.. reports.Select(report => admin.Through(report.Broker)).DefaultIfEmpty(admin)];
+        QuorumReport? quorum = await askingQuorum;
+        var snapshot = new HealthSnapshot(reports.FirstOrDefault()?.View.Cluster ?? cluster)
+        {
+            Reports = reports.ToDictionary(static report => report.Broker.Id, static report => report.View.Findings ?? []),
+            Storage = StorageHealth.Judge([.. from report in reports orderby report.Broker.Id select report.Storage]),
+            Quorum = quorum?.Quorum,
+            QuorumTimes = quorum?.Times ?? default,
+            QuorumRefusal = _unread.GetValueOrDefault(QuorumPart) is { IsRetriable: false } refusal ? refusal : null,
+            Topics = await AskAnyAsync(TopicsPart, witnesses, static (witness, token) => witness.DescribeAllTopicsAsync(token), stop),
+        };
+
+        // The first list may be from a broker that is cut off. Nobody has asked the brokers that it doesn't know of.
+        BrokerDescription[] unasked = [.. snapshot.Cluster.Brokers.ExceptBy(cluster.Brokers.Select(IdOf), IdOf)];
+        if (unasked.Length > 0) return await ReadAsync(snapshot.Cluster with { Brokers = [.. cluster.Brokers, .. unasked] }, stop);
+        return await LookCloserAsync(snapshot, witnesses, quorum?.Messenger, stop);
+    }
+
+    private static int IdOf(BrokerDescription broker) => broker.Id;
+
+    /// <summary>Only a broker that has responded is asked. If none has, the bootstrap servers may still work.</summary>
+    private IEnumerable<Func<CancellationToken, Task<QuorumReport?>>> ListQuorumAttempts(Task<BrokerReport?>[] asking)
+    {
+        foreach (Task<BrokerReport?> broker in asking)
+        {
+            yield return async token =>
+                await broker.WaitAsync(token) is { } report ? await AskAsync(controllers.Through(report.Broker), token) : null;
+        }
+        yield return token => AskAsync(controllers, token);
+
+        async Task<QuorumReport?> AskAsync(IAdminClient messenger, CancellationToken token)
+        {
+            DateTimeOffset asked = time.GetUtcNow();
+            return new QuorumReport(await messenger.DescribeMetadataQuorumAsync(token), messenger, (asked, time.GetUtcNow()));
+        }
+    }
+
+    /// <summary>Reads what decides about partitions whose ISR is incomplete. A healthy cluster gets none of these requests.</summary>
+    private async Task<HealthSnapshot> LookCloserAsync(
+        HealthSnapshot snapshot, IAdminClient[] witnesses, IAdminClient? messenger, CancellationToken stop)
+    {
+        string[] suspects =
+        [
+            .. (from topic in snapshot.Topics ?? []
+                where topic.Partitions.Any(PartitionRules.IsSuspect)
+                orderby topic.Partitions.Min(static partition => partition.Leader is null ? int.MaxValue : partition.InSync.Count)
+                select topic.Name).Take(MostSuspects),
+        ];
+        if (suspects.Length == 0) return snapshot;
+        var readingSettings = AskAnyAsync(
+            "min.insync.replicas", witnesses, (witness, token) => witness.DescribeConfigsAsync(suspects.Select(ConfigTarget.Topic), token),
+            stop);
+        IReadOnlyList<PartitionReassignment>? moves = messenger is null
+            ? null
+            : await AskAnyAsync(
+                "the reassignments", [messenger], static (via, token) => via.ListPartitionReassignmentsAsync(null, token), stop);
+        Dictionary<string, int> minimums = [];
+        foreach (var topic in await readingSettings ?? [])
+        {
+            if (int.TryParse(topic.Value?.GetValueOrDefault("min.insync.replicas")?.Value, CultureInfo.InvariantCulture, out int minimum))
+                minimums[topic.Item.Name] = minimum;
+        }
+
+        // A move that has ended since the topics were read is not in the list, so its new replica would seem to have fallen behind.
+        var again = await AskAnyAsync(TopicsPart, witnesses, (witness, token) => witness.DescribeTopicsAsync(suspects, token), stop);
+        var newer = (again ?? []).Where(static topic => topic.IsSuccess)
+            .ToDictionary(static topic => topic.Item, static topic => topic.Value!);
+        return snapshot with
+        {
+            Minimums = minimums,
+            Moves = moves ?? [],
+            Topics = [.. snapshot.Topics!.Select(topic => KeepRecovered(topic, newer.GetValueOrDefault(topic.Name)))],
+        };
+    }
+
+    private static TopicDescription KeepRecovered(TopicDescription older, TopicDescription? newer)
+    {
+        if (newer is null || newer.Partitions.Count != older.Partitions.Count) return older;
+        return older with
+        {
+            Partitions = [.. older.Partitions.Zip(newer.Partitions, static (before, now) => PartitionRules.IsSuspect(now) ? before : now)],
+        };
+    }
+
+    private Task<T?> AskAnyAsync<T>(
+        string what, IAdminClient[] witnesses, Func<IAdminClient, CancellationToken, Task<T>> ask, CancellationToken stop)
+        where T : class
+    {
+        return TryAsync(what, witnesses.Select(ToAttempt), Hedges, stop);
+
+        Func<CancellationToken, Task<T?>> ToAttempt(IAdminClient witness) => async token => await ask(witness, token);
+    }
+
+    /// <summary>Returns null, and notes why, if the cluster refuses or the time of the step runs out.</summary>
+    private async Task<T?> TryAsync<T>(
+        string what, IEnumerable<Func<CancellationToken, Task<T?>>> attempts, int turns, CancellationToken stop)
+        where T : class
+    {
+        TimeSpan patience = StepLimit;
+        using var deadline = new CancellationTokenSource(patience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
+        try
+        {
+            return await Hedging.FirstAsync(attempts, patience / turns, time, either.Token);
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+            _unread[what] = (e as KafkaException)?.Error;
+            return null;
+        }
+    }
+
+    /// <summary>The quorum, and the client that has reached the active controller.</summary>
+    private sealed record QuorumReport(MetadataQuorum Quorum, IAdminClient Messenger, (DateTimeOffset, DateTimeOffset) Times);
+}

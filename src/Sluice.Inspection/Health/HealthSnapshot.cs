@@ -1,0 +1,36 @@
+namespace Sluice.Inspection.Health;
+
+/// <summary>All that <see cref="HealthJudge"/> knows of a cluster. <see cref="HealthReader"/> reads it.</summary>
+/// <param name="Cluster">The registered brokers.</param>
+internal sealed record HealthSnapshot(ClusterDescription Cluster)
+{
+    /// <summary>What each broker that has responded says about the nodes, by its id. Apache Kafka responds with no findings.</summary>
+    public IReadOnlyDictionary<int, IReadOnlyList<ReportedFinding>> Reports { get; init; } =
+        new Dictionary<int, IReadOnlyList<ReportedFinding>>();
+
+    public StorageHealth Storage { get; init; } = StorageHealth.Sound;
+
+    /// <summary>Null if no broker has described them.</summary>
+    public IReadOnlyList<TopicDescription>? Topics { get; init; }
+
+    /// <summary>The <c>min.insync.replicas</c> of the topics that may be below it.</summary>
+    public IReadOnlyDictionary<string, int> Minimums { get; init; } = new Dictionary<string, int>();
+
+    public IReadOnlyList<PartitionReassignment> Moves { get; init; } = [];
+
+    /// <summary>Null if no controller has responded, or the cluster has refused to tell.</summary>
+    public MetadataQuorum? Quorum { get; init; }
+
+    /// <summary>When the quorum was asked for and when it came, by this machine's clock.</summary>
+    public (DateTimeOffset Asked, DateTimeOffset Answered) QuorumTimes { get; init; }
+
+    /// <summary>A missing permission, or a cluster with ZooKeeper. That says nothing against the controllers.</summary>
+    public Error? QuorumRefusal { get; init; }
+
+    public bool LacksController => Quorum is null && QuorumRefusal is null;
+
+    public IEnumerable<ReportedFinding> NodeFindings => Reports.Values.SelectMany(static findings => findings);
+
+    public PartitionRules CreateRules() =>
+        new(Moves, Minimums, NodeFindings.Where(NodeFindingKinds.IsDrain).Select(static finding => finding.Node).ToHashSet());
+}

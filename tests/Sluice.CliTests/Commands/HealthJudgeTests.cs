@@ -1,0 +1,113 @@
+using Sluice.Inspection;
+using Sluice.Inspection.Health;
+using Xunit;
+
+namespace Sluice.CliTests.Commands;
+
+/// <summary>Three brokers, which all run and respond unless a test says otherwise.</summary>
+public sealed class HealthJudgeTests
+{
+    private static readonly PartitionDescription WithoutThree = new(0, 1, [1, 2, 3], [1, 2]);
+
+    [Theory]
+    [InlineData(new[] { 1, 2, 3 }, 2, new int[0], new int[0], "InSync")]
+    [InlineData(new[] { 1, 2 }, 2, new int[0], new int[0], "UnderReplicated")]
+    [InlineData(new[] { 1, 2 }, 2, new[] { 3 }, new int[0], "InSync")]
+    [InlineData(new[] { 1, 2 }, 2, new int[0], new[] { 3 }, "Drained")]
+    [InlineData(new[] { 1 }, 1, new int[0], new[] { 3 }, "UnderReplicated")]
+    [InlineData(new[] { 1 }, 1, new[] { 2 }, new[] { 3 }, "Drained")]
+    [InlineData(new[] { 1, 2 }, 3, new int[0], new[] { 3 }, "BelowMinimum")]
+    [InlineData(new[] { 1, 2 }, 3, new[] { 3 }, new int[0], "BelowMinimum")]
+    [InlineData(new[] { 1, 2, 3 }, 5, new int[0], new int[0], "InSync")]
+    [InlineData(new int[0], 2, new int[0], new int[0], "Offline")]
+    public void A_partition_is_judged_by_its_ISR_its_move_and_the_drains(int[] isr, int minimum, int[] adding, int[] drained, string state)
+    {
+        var rules = new PartitionRules([new(new("a", 0), [1, 2, 3], adding, [])], new Dictionary<string, int> { ["a"] = minimum }, drained);
+        Assert.Equal(state, rules.Classify("a", new PartitionDescription(0, isr.Length > 0 ? 1 : null, [1, 2, 3], isr)).ToString());
+    }
+
+    [Fact]
+    public void Below_min_insync_replicas_is_a_problem_that_says_that_writes_are_refused()
+    {
+        HealthFinding finding = Find("under-min-isr", Snapshot(WithoutThree) with { Minimums = new Dictionary<string, int> { ["a"] = 3 } });
+        Assert.Equal(Severity.Problem, finding.Severity);
+        Assert.Equal([3], finding.Nodes);
+        Assert.Contains("refused", finding.Effect, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Reports_of_the_same_fault_become_one_finding_with_the_words_of_the_culprit()
+    {
+        ReportedFinding stalled = Reported("disk-stalled", 3);
+        HealthReport report = HealthJudge.Judge(Snapshot() with
+        {
+            Reports = Reports(
+                [stalled], [stalled with { IsProblem = false }, Reported("clock-wrong", 1)], [stalled with { Cause = "own" }]),
+        });
+        Assert.Equal([("clock-wrong", "cause"), ("disk-stalled", "own")], report.Problems);
+    }
+
+    [Fact]
+    public void A_broker_that_does_not_respond_is_a_problem()
+    {
+        HealthFinding finding = Find("broker-silent", Snapshot() with { Reports = Reports([], []) });
+        Assert.Equal([3], finding.Nodes);
+        Assert.Equal(Severity.Problem, finding.Severity);
+    }
+
+    [Fact]
+    public void Topics_that_no_broker_describes_are_not_taken_for_healthy() =>
+        Assert.Equal(Severity.Problem, Find("no-metadata", Snapshot() with { Topics = null }).Severity);
+
+    [Fact]
+    public void A_drained_broker_gives_warnings_and_leaves_the_cluster_healthy()
+    {
+        ReportedFinding drained = Reported("node-drained", 3) with { IsProblem = false };
+        HealthReport report = HealthJudge.Judge(Snapshot(WithoutThree) with { Reports = Reports([drained], [], []) });
+        Assert.True(report.IsHealthy);
+        Assert.Equal(["node-drained", "drained-replicas"], report.Findings.Select(static finding => finding.Kind));
+    }
+
+    [Fact]
+    public void Only_a_broker_that_is_down_is_to_be_started()
+    {
+        HealthSnapshot running = Snapshot(WithoutThree), fenced = running with { Cluster = Cluster(fenced: 3) };
+        Assert.DoesNotContain("Start", Find("under-replicated", running).Remedy, StringComparison.Ordinal);
+        Assert.Contains("running but fenced", Find("under-replicated", fenced).Remedy, StringComparison.Ordinal);
+
+        HealthSnapshot down = fenced with { Reports = Reports([Reported("node-silent", 3)], []) };
+        Assert.StartsWith("Start node 3", Find("under-replicated", down).Remedy, StringComparison.Ordinal);
+        Assert.All(HealthJudge.Judge(down).Findings, static finding => Assert.Equal(Severity.Degraded, finding.Severity));
+    }
+
+    [Theory]
+    [InlineData(3, "The cause is on node 3: see port-unreachable.")]
+    [InlineData(1, "Nothing is known against node 3. The cause is probably on node 1: see port-unreachable.")]
+    public void A_finding_about_a_node_explains_why_replicas_are_not_in_sync(int culprit, string remedy)
+    {
+        HealthSnapshot snapshot = Snapshot(WithoutThree) with { Reports = Reports([], [Reported("port-unreachable", culprit)], []) };
+        Assert.Equal(remedy, Find("under-replicated", snapshot).Remedy);
+    }
+
+    [Fact]
+    public void A_cluster_that_hides_its_quorum_does_not_lack_a_controller() => Assert.True(HealthJudge.Judge(
+        Snapshot() with { Quorum = null, QuorumRefusal = new Error(Protocol.ErrorCode.UnsupportedVersion, "", "") }).IsHealthy);
+
+    private static HealthFinding Find(string kind, HealthSnapshot snapshot) =>
+        Assert.Single(HealthJudge.Judge(snapshot).Findings, finding => finding.Kind == kind);
+
+    private static ReportedFinding Reported(string kind, int node) => new(kind, node, IsProblem: true, "cause", "effect", "remedy");
+
+    private static Dictionary<int, IReadOnlyList<ReportedFinding>> Reports(params IReadOnlyList<ReportedFinding>[] ofBrokers) =>
+        ofBrokers.Index().ToDictionary(static broker => broker.Index + 1, static broker => broker.Item);
+
+    private static ClusterDescription Cluster(int fenced = 0) =>
+        new("id", 1, [.. Enumerable.Range(1, 3).Select(id => new BrokerDescription(id, "host", id, null, id == fenced))]);
+
+    private static HealthSnapshot Snapshot(params PartitionDescription[] partitions) => new(Cluster())
+    {
+        Reports = Reports([], [], []),
+        Topics = [new("a", Uuid.Zero, false, partitions)],
+        Quorum = new MetadataQuorum(1, 1, 0, [], []),
+    };
+}
