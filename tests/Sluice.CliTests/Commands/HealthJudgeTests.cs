@@ -91,7 +91,7 @@ public sealed class HealthJudgeTests
 
     [Fact]
     public void A_cluster_that_hides_its_quorum_does_not_lack_a_controller() => Assert.True(HealthJudge.Judge(
-        Snapshot() with { Quorum = null, QuorumRefusal = new Error(Protocol.ErrorCode.UnsupportedVersion, "", "") }).IsHealthy);
+        Snapshot() with { Quorum = null, QuorumRefusal = new Error(ErrorCode.UnsupportedVersion, "", "") }).IsHealthy);
 
     private static HealthFinding Find(string kind, HealthSnapshot snapshot) =>
         Assert.Single(HealthJudge.Judge(snapshot).Findings, finding => finding.Kind == kind);

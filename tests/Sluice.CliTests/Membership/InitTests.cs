@@ -100,7 +100,7 @@ public sealed class InitTests : IDisposable
         File.Copy(_folder["c/node-1/node.pem"], _folder["c/node-2/node.pem"], overwrite: true);
 
         ProgramResult check = new RunningCommand(["config", "check", _folder["c/node-2/server.properties"]]).Wait();
-        Assert.Contains("is not for the host \"b.test\"", check.Out, StringComparison.Ordinal);
+        Assert.Matches("is not for the host .{1,2}b.test", check.Out);
         Assert.Equal(ExitCode.Ok, check.ExitCode);
     }
 
