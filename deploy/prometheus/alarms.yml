@@ -13,6 +13,16 @@ groups:
           description: Check its machine, read the end of its log, and start it again.
           console: /brokers
 
+      # Several nodes report the same finding. The window joins the phases of a fault that comes and goes.
+      - alert: SluiceSickNode
+        expr: max by (job, culprit, kind) (max_over_time(sluice_node_finding{job=~"sluice.*", severity="problem"}[1m]))
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.culprit }} of {{ $labels.job }} is sick: {{ $labels.kind }}."
+          description: Run "sluice cluster health", which names the cause, the effect and the remedy.
+          console: /
+
       # Written with "unless", so that it also fires if nodes respond but leave the metric out, as they do while their disks stall.
       - alert: SluiceNoController
         expr: count by (job) (up{job=~"sluice.*"}) unless sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) == 1
@@ -52,6 +62,15 @@ groups:
 
   - name: sluice-nodes
     rules:
+      - alert: SluiceNodeWarning
+        expr: max by (job, culprit, kind) (sluice_node_finding{job=~"sluice.*", severity="warning"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.culprit }} of {{ $labels.job }} has a warning: {{ $labels.kind }}."
+          description: Run "sluice cluster health", which names the cause, the effect and the remedy.
+          console: /
+
       - alert: SluiceRestartLoop
         expr: changes(process_start_time_seconds{job=~"sluice.*"}[30m]) >= 3
         labels: { severity: warning }

@@ -48,6 +48,8 @@ public sealed class AlarmCampaign(ITestOutputHelper output)
         await shop.DeleteAsync("mails");
         await BreakNodesAsync(second, third);
         foreach (MonitoredNode node in nodes[1..]) node.Start();
+        await prometheus.WaitForAsync(AllRun);
+        await CauseFindingsAsync(shop, third);
         await prometheus.WaitForAsync($"{AllRun} and absent(ALERTS)");
         Report("All alarms have ended.");
     }
@@ -114,10 +116,19 @@ public sealed class AlarmCampaign(ITestOutputHelper output)
         string gone = $"{second.SecondLogDir}-gone";
         await ExpectAsync(() => Directory.Move(second.SecondLogDir, gone), On(second), "SluiceLogDirectoryOffline");
         Directory.Move(gone, second.SecondLogDir);
-        await ExpectAsync(second.StartWithWrongClock, On(second), "SluiceClockSkew");
+        await ExpectAsync(() => second.StartWithWrongClock("-0.5"), On(second), "SluiceClockSkew");
         await ExpectAsync(() => RestartThreeTimesAsync(third), On(third), "SluiceRestartLoop");
         await ExpectAsync(third.Kill, "", "SluiceNodeDown", "SluiceOfflinePartitions", "SluiceUnderMinIsr", "SluiceUnderReplicated");
         await ExpectAsync(second.Kill, "", "SluiceNoController");
+    }
+
+    private async Task CauseFindingsAsync(Shop shop, MonitoredNode node)
+    {
+        string culprit = $"culprit='{node.Id}'";
+        await ExpectAsync(() => shop.DrainAsync($"{node.Id}"), $"{culprit}, kind='node-drained'", "SluiceNodeWarning");
+        await shop.DrainAsync("");
+        await ExpectAsync(() => node.StartWithWrongClock("+900"), $"{culprit}, kind='clock-wrong'", "SluiceSickNode");
+        node.Start();
     }
 
     private async Task RestartThreeTimesAsync(MonitoredNode node)

@@ -41,8 +41,8 @@ internal sealed class MonitoredNode(string parent, int id, int firstPort)
         ]);
     }
 
-    public void StartWithWrongClock() => Launch(
-        "env", "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1", "FAKETIME=-0.5", "FAKETIME_DONT_FAKE_MONOTONIC=1",
+    public void StartWithWrongClock(string seconds) => Launch(
+        "env", "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1", $"FAKETIME={seconds}", "FAKETIME_DONT_FAKE_MONOTONIC=1",
         "FAKETIME_FORCE_MONOTONIC_FIX=0", Program, "server", SettingsFile);
 
     /// <summary>Stops the process for a moment, too short for the others to give up on it, and lets it run for another.</summary>

@@ -33,6 +33,9 @@ internal sealed class Shop(string bootstrap) : IAsyncDisposable
 
     public void Resume() => _hangs = false;
 
+    public Task DrainAsync(string brokers) =>
+        _kafka.Admin.AlterConfigAsync(ConfigTarget.AllBrokers, [ConfigChange.Set("sluice.drained.brokers", brokers)]);
+
     public Task ClickAsync(int count) =>
         Task.WhenAll(Enumerable.Range(0, count).Select(i => _kafka.ProduceAsync("clicks", $"{i}", "click").AsTask()));
 

@@ -145,3 +145,24 @@ tests:
       - eval_time: 12m
         expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         exp_samples: [{ labels: '{alertname="SluiceRetentionBlocked", instance="lasting"}', value: 1 }]
+
+  - name: A sick node raises one alarm although several nodes report it, and a single blip and a warning raise none
+    interval: 1m
+    input_series:
+      - { series: 'sluice_node_finding{job="sluice", instance="a", culprit="3", kind="disk-stalled", severity="problem"}', values: 1+0x6 }
+      - { series: 'sluice_node_finding{job="sluice", instance="b", culprit="3", kind="disk-stalled", severity="problem"}', values: 1+0x6 }
+      - { series: 'sluice_node_finding{job="sluice", instance="a", culprit="2", kind="link-lossy", severity="problem"}', values: _x4 1 stale }
+      - { series: 'sluice_node_finding{job="sluice", instance="a", culprit="1", kind="node-drained", severity="warning"}', values: 1+0x20 }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: SluiceSickNode
+        exp_alerts:
+          - exp_labels: { job: sluice, culprit: "3", kind: disk-stalled, severity: critical }
+            exp_annotations:
+              summary: "Node 3 of sluice is sick: disk-stalled."
+              description: Run "sluice cluster health", which names the cause, the effect and the remedy.
+              console: /
+    promql_expr_test:
+      - eval_time: 16m
+        expr: count by (culprit) (ALERTS{alertname="SluiceNodeWarning", alertstate="firing"})
+        exp_samples: [{ labels: '{culprit="1"}', value: 1 }]
