@@ -85,7 +85,8 @@ public sealed class EditedFileTests
 
     [Theory]
     [InlineData(OfConfluent, $"{Voters}=7@a:9093,2@b:9093,3@c:9093", null)]
-    [InlineData(OfConfluent, $"{Voters}=7@a:9093", null)]
+    [InlineData(OfConfluent, $"{Voters}=7@kafka7:9093", null)]
+    [InlineData(OfConfluent, $"{Voters}=7@kafka:9093", "1")]
     [InlineData(Edited, $"{Voters}=1@a:9093,2@b:9093,3@c:9093", null)]
     [InlineData(Edited, $"{Bootstrap}=kafka:9093,b:9093,c:9093", null)]
     [InlineData(Edited, $"{Bootstrap}=kafka:9093", "1")]

@@ -99,7 +99,8 @@ public sealed class ImageDataTests
     [Fact]
     public void A_volume_that_the_settings_leave_unused_gets_a_warning()
     {
-        ImagePlan plan = new FakeContainer([.. KRaft, "KAFKA_LOG_DIRS=/tmp/logs"]).WithVolumes("/var/lib/kafka/data").Translate();
+        ImagePlan plan = new FakeContainer([.. KRaft, "KAFKA_LOG_DIRS=/tmp/logs", "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1"])
+            .WithVolumes("/var/lib/kafka/data").Translate();
         Assert.EndsWith("set KAFKA_LOG_DIRS=/var/lib/kafka/data.", Assert.Single(plan.Warnings), StringComparison.Ordinal);
     }
 

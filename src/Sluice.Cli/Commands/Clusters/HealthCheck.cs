@@ -21,7 +21,10 @@ internal static class HealthCheck
         TimeProvider time = TimeProvider.System;
         long start = time.GetTimestamp();
         TimeSpan limit = ChooseLimit(chosen.Properties);
-        await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(output, stop);
+
+        // The client's own warnings about brokers that it can't reach would only repeat the findings.
+        chosen.Properties.CreateConfig<ClientConfig>().Warnings.ForEach(output.Warn);
+        await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(Output.Nowhere, stop);
         await using KafkaClient controllers = chosen.Properties.CreateClient<ClientConfig>(Output.Nowhere);
         var reader = new HealthReader(client.Admin, controllers.Admin, limit - time.GetElapsedTime(start), time);
         HealthSnapshot snapshot = await reader.ReadAsync(stop) ?? throw Explain(chosen, reader.Unread.Values.FirstOrDefault());
