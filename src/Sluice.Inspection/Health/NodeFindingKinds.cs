@@ -8,12 +8,15 @@ internal static class NodeFindingKinds
     private const string Drained = "node-drained";
     private const string Demoted = "node-demoted";
     private const string WrongClock = "clock-wrong";
+    private const string RefusedProducers = "producers-refused";
 
     public static bool IsDrain(ReportedFinding finding) => finding.Kind == Drained;
 
     /// <summary>True if the node can't be relied on to replicate. A demoted node without another finding is well again.</summary>
-    public static bool HindersWork(ReportedFinding finding) => finding is { IsProblem: true, Kind: not (WrongClock or Demoted) };
+    public static bool HindersWork(ReportedFinding finding) =>
+        finding is { IsProblem: true, Kind: not (WrongClock or Demoted or RefusedProducers) };
 
     /// <summary>True if the finding is a reason why replicas are missing from an ISR.</summary>
-    public static bool ExplainsShrunkIsr(ReportedFinding finding) => HindersWork(finding) || finding.Kind is Demoted or Drained;
+    public static bool ExplainsShrunkIsr(ReportedFinding finding) =>
+        HindersWork(finding) || finding is { Kind: Demoted or Drained } or { Kind: WrongClock, IsProblem: true };
 }
