@@ -2,7 +2,6 @@ using Sluice.Base;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
-using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 
@@ -18,12 +17,13 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
     private const int StaleTicks = 2;
 
     private (TopicsImage Topics, HashSet<int> Brokers)? _partners;
-    private bool _isSuspected;
-    private bool _doesWriteHang;
-    private bool _hasReleasedWaiters;
+    private bool _wasDeposed;
 
     /// <summary>Why the broker refuses its clients, or null if it serves them.</summary>
     public NodeFinding? Refusal { get; private set; }
+
+    /// <summary>True while this node's own verdict says that it has stopped, or may have.</summary>
+    public bool IsSuspected { get; set; }
 
     /// <inheritdoc cref="LeaseRules.IsIsolated"/>
     public bool IsIsolated { get; private set; }
@@ -32,14 +32,6 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
     public bool IsToldReplaced => links.Exchanges.Any(static link => link.SaysReplaced && link.BehindTicks >= StaleTicks);
 
     private int NodeId => services.Settings.NodeId;
-
-    /// <summary>Takes this node's own vitals, and its verdict on them. Called for each tick.</summary>
-    public void OnJudged(NodeVitals own, HealthVerdict verdict)
-    {
-        _isSuspected = verdict.Stopping.Contains(NodeId);
-        _doesWriteHang = own.Disks.Exists(static disk =>
-            (IoKind)disk.IoKind is IoKind.Write or IoKind.FlushBeforeAck && disk.UnfinishedMs >= HealthLimits.SuspectMs);
-    }
 
     /// <summary>Called for each tick and each response to a probe.</summary>
     public void Check(Instant now)
@@ -53,34 +45,32 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
         List<PeerContact> voters = ContactsOf(LinkKind.Controller);
         if (services.Metadata.Voters.Find(NodeId) is not null) voters.Add(new PeerContact(NodeId, now, IsSilent: false));
 
-        // A leader that is about to be demoted would acknowledge records that its successor never gets.
-        Instant leaseEnd = _isSuspected && brokers.Count > 0 ? default : LeaseRules.FindLeaseEnd(voters, brokers);
+        // A leader that is about to lose its roles would acknowledge records that its successor never gets.
+        bool isLeaving = brokers.Count > 0 && (IsSuspected || view.Demoted.Contains(NodeId));
+        Instant leaseEnd = isLeaving ? default : LeaseRules.FindLeaseEnd(voters, brokers);
         services.Standing.SetLeaseEnd(isOn ? leaseEnd : Instant.Never);
 
         IsIsolated = LeaseRules.IsIsolated(voters, brokers, id => FindPartners(view.Image.Topics).Contains(id));
-        bool wasRefusing = Refusal is not null;
         Refusal = isOn && (IsIsolated || IsToldReplaced) ? NodeFinding.OfRefusal(NodeId, IsIsolated) : null;
         services.Standing.IsRefusingClients = Refusal is not null;
 
-        bool hasLostRoles = isOn && (view.Demoted.Contains(NodeId) || !view.Image.Cluster.IsAlive(NodeId));
-        ReleaseClients(hasLostRoles, beginsToRefuse: Refusal is not null && !wasRefusing);
+        bool hasLostRoles = view.Demoted.Sick.Contains(NodeId) || !view.Image.Cluster.IsAlive(NodeId);
+        ReleaseClients(isDeposed: Refusal is not null || (isOn && hasLostRoles));
     }
 
     /// <summary>
-    /// A broker that knows of its demotion tells new requests where to go. But requests that wait behind a write that hangs, or on a loop
-    /// that hangs, never get that far.
+    /// A broker that knows of its demotion tells new requests where to go. But requests that wait behind a slow disk, a bad link or a loop
+    /// that hangs would get that answer late or never.
     /// </summary>
-    private void ReleaseClients(bool hasLostRoles, bool beginsToRefuse)
+    private void ReleaseClients(bool isDeposed)
     {
-        bool isStuck = hasLostRoles && (_doesWriteHang || loops.Any(static watched => watched.Loop.IsStalled));
-        bool mustRelease = beginsToRefuse || (isStuck && !_hasReleasedWaiters);
-        _hasReleasedWaiters = isStuck;
         foreach ((ProcessorLoop loop, LanePulse pulse) in loops)
         {
             loop.IsStalled = pulse.StalledMs >= HealthLimits.SuspectMs;
-            if (mustRelease) loop.Lane.Post(_ => loop.CloseWaiting(CloseReason.Replaced));
-            if (loop.IsStalled && (hasLostRoles || Refusal is not null)) loop.Sockets.HangUp();
+            if (isDeposed && !_wasDeposed) loop.Lane.Post(_ => loop.CloseWaiting(CloseReason.Replaced));
+            if (isDeposed && loop.IsStalled) loop.Sockets.HangUp();
         }
+        _wasDeposed = isDeposed;
     }
 
     private List<PeerContact> ContactsOf(LinkKind kind) =>

@@ -102,7 +102,7 @@ internal sealed class VitalsMonitor : ILaneOwner
         _peers.EndTick(image, _services.Metadata.Voters);
         _peers.Add(own, image, _services.Metadata.Voters);
         HealthVerdict verdict = HealthVerdict.Judge(Survey(image));
-        _guard?.OnJudged(own, verdict);
+        _guard?.IsSuspected = verdict.Stopping.Contains(own.NodeId);
         _guard?.Check(lane.Now);
         _services.Metadata.OnHealthVerdict(verdict);
         Publish(verdict, lane.Now);
