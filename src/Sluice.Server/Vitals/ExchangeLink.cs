@@ -121,6 +121,9 @@ internal sealed class ExchangeLink(
         {
             HasEnded = connection.IsRefused && !_hasHung;
             _wasLateInTick = true;
+
+            // A link to a broker begins again with its registration. Until then, the silence counts against the broker.
+            if (HasEnded && Target.Kind == LinkKind.Controller) OnEnded();
             return;
         }
 

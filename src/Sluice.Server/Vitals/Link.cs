@@ -46,5 +46,8 @@ internal abstract class Link(LinkTarget target)
 
     protected void OnAnswered() => (WasReached, HasAnswered, SilentTicks) = (true, true, 0);
 
+    /// <summary>The peer's process has ended, so the next response is the first of a new one.</summary>
+    protected void OnEnded() => (HasAnswered, SilentTicks) = (false, 0);
+
     protected void OnSilentTick() => SilentTicks = Math.Min(SilentTicks + 1, MaxSilentTicks);
 }
