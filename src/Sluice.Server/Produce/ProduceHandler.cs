@@ -59,14 +59,18 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
     /// <summary>Checks the batches. Returns false if the pool does it, because it would keep the loop busy for too long.</summary>
     private bool TryCheckBatches(ProduceOperation operation, LoopState loop)
     {
-        long nowMs = AgreedTimeMs(operation.Context.Loop.Lane);
+        long nowMs = TimeForTimestamps(operation.Context.Loop.Lane);
         if (BatchPreparer.TryCheckOnLoop(operation, nowMs, loop)) return true;
         operation.Context.Mute(); // so that a later request can't overtake this one
         pool.Run(new PooledCheck(this, operation, loop, pool, nowMs));
         return false;
     }
 
-    private long AgreedTimeMs(Lane lane) => seams.Standing.AgreedTimeMs(lane.Now, lane.NowMs);
+    /// <summary>
+    /// Timestamps in the future are refused for good, so the later of the two clocks counts. When all clocks jump ahead together, as after
+    /// a laptop's sleep, the majority's time is known only with the next probes.
+    /// </summary>
+    private long TimeForTimestamps(Lane lane) => Math.Max(lane.NowMs, seams.Standing.AgreedTimeMs(lane.Now, lane.NowMs));
 
     /// <summary>With an error in place of this, later batches of the producer could overtake those of the request.</summary>
     private static void CloseForMemory(ProduceOperation operation)
@@ -87,7 +91,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
         schemas.Wait ??= new SchemaWait(operation.Context, schemas, _schemas, () =>
         {
             operation.CheckedSlots = 0;
-            pool.Run(new PooledCheck(this, operation, loop, pool, AgreedTimeMs(operation.Context.Loop.Lane)));
+            pool.Run(new PooledCheck(this, operation, loop, pool, TimeForTimestamps(operation.Context.Loop.Lane)));
         });
         schemas.Wait.BeginRound();
     }

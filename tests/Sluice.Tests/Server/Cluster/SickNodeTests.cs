@@ -2,6 +2,7 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
 using Sluice.Server.Settings;
 using Xunit;
 
@@ -248,6 +249,18 @@ public sealed class SickNodeTests
         Assert.Single(client.ReadAll(SickCluster.Topic, partition));
         Assert.Equal((ErrorCode.None, 1), client.FetchOffset(group, SickCluster.Topic, partition));
         Assert.Equal([$"clock-wrong {cluster.Sick.Id}"], SickCluster.AskForFindings(cluster.Others[0]));
+    }
+
+    [Fact]
+    public void Records_are_taken_right_after_all_clocks_have_jumped_ahead()
+    {
+        var cluster = new SickCluster();
+        SteppedClient client = cluster.Sick.Connect();
+
+        cluster.Nodes.Time.JumpWall(8 * 3_600_000);
+        byte[] batch = Batches.Of(new RecordBatchSettings(), cluster.Nodes.NowMs, "a");
+
+        Assert.Equal(0, client.Produce(SickCluster.Topic, cluster.PartitionLedBy(cluster.Sick), batch).ErrorCode);
     }
 
     [Fact]
