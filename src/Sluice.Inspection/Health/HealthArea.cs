@@ -11,4 +11,5 @@ internal enum HealthArea
     Quorum,
     Partitions,
     Storage,
+    Clients,
 }

@@ -29,6 +29,7 @@ internal static class HealthJudge
             .. JudgeFencing(nodes),
             .. JudgePartitions(partitions, nodes),
             .. snapshot.Storage.Problems.Select(ToFinding),
+            .. OldClients.Judge(snapshot.Descriptions),
         ];
         return HealthReport.Of(findings) with
         {

@@ -61,6 +61,7 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
         {
             Reports = reports.ToDictionary(static report => report.Broker.Id, static report => report.View.Findings ?? []),
             Storage = StorageHealth.Judge([.. from report in reports orderby report.Broker.Id select report.Storage]),
+            Descriptions = [.. from report in reports where report.Storage.IsSuccess select report.Storage.Value!],
             Quorum = quorum?.Quorum,
             QuorumTimes = quorum?.Times ?? default,
             QuorumRefusal = _unread.GetValueOrDefault(QuorumPart) is { IsRetriable: false } refusal ? refusal : null,

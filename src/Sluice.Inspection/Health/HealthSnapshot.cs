@@ -10,6 +10,9 @@ internal sealed record HealthSnapshot(ClusterDescription Cluster)
 
     public StorageHealth Storage { get; init; } = StorageHealth.Sound;
 
+    /// <summary>What the brokers have said about themselves. It includes the clients that they refuse.</summary>
+    public IReadOnlyList<StorageDescription> Descriptions { get; init; } = [];
+
     /// <summary>Null if no broker has described them.</summary>
     public IReadOnlyList<TopicDescription>? Topics { get; init; }
 

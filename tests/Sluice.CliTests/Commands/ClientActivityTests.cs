@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.CliTests.Replay;
+using Sluice.Inspection.Health;
 using Xunit;
 
 namespace Sluice.CliTests.Commands;
@@ -35,6 +36,26 @@ public sealed class ClientActivityTests(InterruptionTests.Broker broker) : IClas
         Cell summary = TopicClientRows.Summarize(activity);
 
         Assert.Equal((text, count), (summary.Text, (long?)summary.Value));
+    }
+
+    [Fact]
+    public void A_client_that_is_too_old_is_one_warning_however_many_brokers_have_refused_it()
+    {
+        var refused = new RefusedClient("kafka-node-client", "10.0.0.7", "Produce", 2, 3, Count: 4, DateTimeOffset.UnixEpoch);
+        StorageDescription[] brokers =
+        [
+            new() { RefusedClients = [refused] },
+            new() { RefusedClients = [refused with { LastRefused = DateTimeOffset.UnixEpoch.AddHours(1) }], HasMoreRefusedClients = true },
+        ];
+
+        HealthFinding finding = Assert.Single(OldClients.Judge(brokers));
+
+        Assert.Equal(Severity.Warning, finding.Severity);
+        Assert.Equal(
+            "Clients whose protocol version is too old: \"kafka-node-client\" at 10.0.0.7 (Produce v2, needs v3; refusals: 8, "
+            + "last at 1970-01-01 01:00:00 UTC). There were more than the brokers remember.",
+            finding.Cause);
+        Assert.Empty(OldClients.Judge([new StorageDescription()]));
     }
 
     private JsonNode DescribeWithAllBrokers(string topic)

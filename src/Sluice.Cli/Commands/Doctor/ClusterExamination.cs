@@ -42,6 +42,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             ShowAsync(health, static found => ClusterFindings.ShowPartitions(found.Report)),
             .. unfenced.Zip(probes, CheckDisksAsync),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Storage)),
+            ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Clients)),
             .. CoordinatorTopic.All.Select(topic => CheckTopicAsync(topic, health)),
         ];
         foreach (Task<Finding[]> check in checks)

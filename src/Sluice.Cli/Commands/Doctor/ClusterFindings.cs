@@ -80,6 +80,7 @@ internal static class ClusterFindings
         HealthArea.Brokers => PortFindings.ListenerCheck,
         HealthArea.Quorum => QuorumCheck,
         HealthArea.Partitions => PartitionsCheck,
+        HealthArea.Clients => "clients",
         _ => StorageCheck,
     };
 }
