@@ -145,9 +145,9 @@ internal static class HealthJudge
 
             // The many internal partitions would otherwise be the only ones that are named.
             TopicPartition[] names = [.. ailing.Select(static partition => partition.Name).OrderBy(IsInternal)];
-            int[] missing = [.. ailing.SelectMany(static partition => partition.Missing).Distinct().Order()];
+            int[] missing = [.. ailing.SelectMany(nodes.FindCulprits).Distinct().Order()];
             string advice = missing.Length == 0
-                ? "'sluice topic describe TOPIC' shows their replicas."
+                ? "The active controller's log says what they wait for. 'sluice topic describe TOPIC' shows their replicas."
                 : nodes.Advise(missing, ailing.SelectMany(static partition => partition.Offline).ToHashSet());
             string cause = $"{what}: {Sentences.List(names)}.";
             return new HealthFinding(kind, severity, HealthArea.Partitions, cause, effect, advice + lastResort) { Nodes = missing };

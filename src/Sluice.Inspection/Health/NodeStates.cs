@@ -31,6 +31,11 @@ internal sealed class NodeStates
     /// <summary>A bare id would be read as a count.</summary>
     public static string Name(IEnumerable<int> nodes) => Sentences.List([.. nodes.Order().Select(static id => $"node {id}")]);
 
+    /// <summary>Without a leader, all replicas are missing from the ISR. Those that run and are well are not to blame.</summary>
+    public IEnumerable<int> FindCulprits(AilingPartition partition) => partition.State != PartitionState.Offline
+        ? partition.Missing
+        : partition.Missing.Where(id => partition.Offline.Contains(id) || !IsWell(id));
+
     /// <summary>Says what must happen so that these brokers work again and are in sync.</summary>
     /// <param name="brokers">The brokers.</param>
     /// <param name="withOfflineReplicas">The brokers that are known to have replicas that they can't use.</param>
@@ -38,6 +43,9 @@ internal sealed class NodeStates
         .Distinct().GroupBy(id => ChooseAdvice(id, withOfflineReplicas.Contains(id)))
         .OrderBy(static alike => alike.Min())
         .Select(static alike => alike.Key.Replace("NODES", Name(alike), StringComparison.Ordinal)));
+
+    private bool IsWell(int id) =>
+        _registered.Contains(id) && !Fenced.Contains(id) && !Silent.Contains(id) && !_explanations[id].Any(NodeFindingKinds.HindersWork);
 
     private string ChooseAdvice(int id, bool hasOfflineReplicas)
     {

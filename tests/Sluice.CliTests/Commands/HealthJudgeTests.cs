@@ -80,6 +80,13 @@ public sealed class HealthJudgeTests
         Assert.All(HealthJudge.Judge(down).Findings, static finding => Assert.Equal(Severity.Degraded, finding.Severity));
     }
 
+    [Fact]
+    public void A_partition_without_a_leader_is_not_blamed_on_its_replicas_that_run()
+    {
+        HealthSnapshot snapshot = Snapshot(WithoutThree with { Leader = null, InSync = [] }) with { Cluster = Cluster(fenced: 3) };
+        Assert.Equal([3], Find("no-leader", snapshot).Nodes);
+    }
+
     [Theory]
     [InlineData(3, "The cause is on node 3: see port-unreachable.")]
     [InlineData(1, "Nothing is known against node 3. The cause is probably on node 1: see port-unreachable.")]
