@@ -82,15 +82,19 @@ internal static class OutageFaults
         return null;
     }
 
-    /// <summary>A topic that is created when the fault ends must get no replica on the new broker.</summary>
     private static async Task<string?> AddUnreachableBrokerAsync(Cast cast, CancellationToken end)
     {
-        const string Topic = "after-the-new-node";
-        OutageCluster cluster = cast.Cluster;
-        using OutageNode added = cluster.PrepareNewBroker();
+        using OutageNode added = cast.Cluster.PrepareNewBroker();
         Close(added, OutageNode.BrokerPort);
         added.Start();
         await Task.Delay(Timeout.Infinite, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await CheckAndRemoveAsync(cast.Cluster, added);
+    }
+
+    /// <summary>A topic that is created now must get no replica on the new broker.</summary>
+    private static async Task<string?> CheckAndRemoveAsync(OutageCluster cluster, OutageNode added)
+    {
+        const string Topic = "after-the-new-node";
         bool isRegistered = (await cluster.Admin.DescribeClusterAsync()).Brokers.Any(broker => broker.Id == added.Id);
         await cluster.Admin.CreateTopicAsync(Topic, partitions: 12);
         int replicas = 0;
