@@ -41,11 +41,17 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
         await SendAsync(await connections.GetAsync(address, cancellationToken).Stay(), request, cancellationToken).Stay();
 
     /// <summary>Returns null if all brokers have failed.</summary>
+    /// <remarks>
+    /// While the last broker is silent, those that failed at once are asked again, because they may have recovered. One that failed after
+    /// it was late is not, so that the race ends.
+    /// </remarks>
     private async Task<Answer<TResponse>?> RaceAsync<TResponse>(
         Call<TResponse> call, Queue<BrokerAddress> untried, CancellationToken cancellationToken)
     {
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var running = new List<(BrokerAddress Address, Task<Answer<TResponse>?> Attempt)>();
+        var late = new HashSet<BrokerAddress>();
+        var failedAtOnce = new Queue<BrokerAddress>();
         TimeSpan patience = LateResponses.Patience;
         try
         {
@@ -54,16 +60,23 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
                 bool maySend = call.Sending is not { IsTaken: true };
                 if (maySend && untried.TryDequeue(out BrokerAddress next)) running.Add((next, TryAsync(call, next, race.Token)));
                 Task anyEnd = Task.WhenAny(running.Select(static entry => entry.Attempt));
-                await (untried.Count == 0 ? anyEnd : anyEnd.WaitAsync(patience, runtime.Time, CancellationToken.None)).StayQuietly();
+                bool hasOthers = untried.Count > 0 || failedAtOnce.Count > 0;
+                await (hasOthers ? anyEnd.WaitAsync(patience, runtime.Time, CancellationToken.None) : anyEnd).StayQuietly();
                 int ended = running.FindIndex(static entry => entry.Attempt.IsCompleted);
                 if (ended < 0)
                 {
-                    foreach ((BrokerAddress late, _) in running) runtime.Suspects.Add(late);
+                    foreach ((BrokerAddress address, _) in running)
+                    {
+                        late.Add(address);
+                        runtime.Suspects.Add(address);
+                    }
+                    if (untried.Count == 0) (untried, failedAtOnce) = (failedAtOnce, untried);
                     // If all brokers are slow, asking more of them makes it worse.
                     patience = Durations.Min(patience * 2, Durations.Max(patience, runtime.Settings.RequestTimeout));
                     continue;
                 }
                 if (await running[ended].Attempt.Stay() is { } answer) return answer;
+                if (!late.Contains(running[ended].Address)) failedAtOnce.Enqueue(running[ended].Address);
                 running.RemoveAt(ended);
             }
             return null;

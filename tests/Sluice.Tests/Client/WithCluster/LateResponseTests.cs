@@ -163,6 +163,26 @@ public sealed class LateResponseTests : IAsyncLifetime
             Assert.Single(await _kafka.Admin.ListOffsetsAsync([new(Topic, 0)], OffsetSpec.Latest, cancellationToken: Token)).Error);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Brokers_that_failed_for_a_moment_are_asked_again_while_the_last_one_is_silent(bool isRefusal)
+    {
+        await _other.Admin.AlterGroupOffsetsAsync("g", [new(Topic, 0, 0)], Token); // creates the topic of the offsets
+        await _kafka.PingAsync(Token);
+        await SilenceAsync();
+        foreach (TestBroker healthy in _cluster.Brokers.Where(broker => broker != _sick))
+        {
+            FaultRule rule = _cluster.Faults.On(ApiKey.FindCoordinator).ToBroker(healthy.Id).Times(2);
+            if (isRefusal) rule.FailWith(ErrorCode.CoordinatorNotAvailable);
+            else rule.DropConnection();
+        }
+        await using IConsumer<string, string> consumer = CreateConsumer(GroupProtocol.Consumer);
+        await AdvanceUntilEndAsync(_other.ProduceAsync(Topic, "a", Token).AsTask());
+        consumer.Subscribe(Topic);
+        await AdvanceUntilEndAsync(consumer.ConsumeOneAsync(Patience, Token).AsTask());
+    }
+
     [Fact]
     public async Task A_change_is_not_sent_to_a_second_broker_while_the_first_is_only_slow()
     {
