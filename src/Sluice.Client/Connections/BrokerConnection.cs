@@ -55,6 +55,9 @@ internal sealed class BrokerConnection : IAsyncDisposable
     /// <summary>What it may mean if the connection is lost before it has served, or null.</summary>
     public string? Hint { get; set; }
 
+    /// <summary>Is called when <see cref="HasServed"/> becomes true.</summary>
+    public Action<BrokerAddress>? OnServed { get; init; }
+
     /// <summary>Is canceled when the connection ends.</summary>
     public CancellationToken Closing => _closing.Token;
 
@@ -249,7 +252,11 @@ internal sealed class BrokerConnection : IAsyncDisposable
 
     private void Deliver(ResponseFrame response)
     {
-        if (!ReferenceEquals(Versions, BrokerVersions.Unknown)) _hasServed = true;
+        if (!_hasServed && !ReferenceEquals(Versions, BrokerVersions.Unknown))
+        {
+            _hasServed = true;
+            OnServed?.Invoke(Address);
+        }
         // Nobody waits for it if the connection has ended meanwhile.
         if (_responses.Take()?.TrySetResult(response) != true) response.Dispose();
     }

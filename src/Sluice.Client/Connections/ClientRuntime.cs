@@ -31,6 +31,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     public SuspectBrokers Suspects { get; } = new(Time);
 
+    public ProvenListeners ProvenListeners { get; init; } = new();
+
     public BootstrapNames BootstrapNames { get; } = new();
 
     public TracingOptions Tracing { get; init; } = new();

@@ -32,7 +32,8 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         var address = new BrokerAddress(host, port);
         if (!address.IsPossible) throw new ArgumentException("The host or the port is not valid.");
         var settings = runtime.Settings with { BootstrapServers = [address], ChecksCluster = false };
-        var opener = new ConnectionOpener(runtime with { Settings = settings });
+        // A listener responds to the check's question for its mechanisms without a login, which proves nothing.
+        var opener = new ConnectionOpener(runtime with { Settings = settings, ProvenListeners = new() });
         return opener.CheckAsync(address, cancellationToken);
     }
 
@@ -64,6 +65,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         BrokerAddress address, CancellationToken cancellationToken)
     {
         await runtime.Thread.Enter();
+        bool isProven = runtime.ProvenListeners.Contains(address);
         for (int attempt = 1; ; attempt++)
         {
             TlsHandshake? tls = Security.Certificates is { } own ? new(own, address, Security.Credential is not null) : null;
@@ -72,13 +74,14 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
             {
                 ReserveMemory = runtime.ReserveMemory,
                 WriteTimeout = runtime.Settings.RequestTimeout,
-                Hint = tls is null ? LoginErrors.MayExpectTls : null,
+                Hint = tls is null && !isProven ? LoginErrors.MayExpectTls : null,
+                OnServed = runtime.ProvenListeners.Add,
             };
             BrokerVersions? versions = null;
             try
             {
                 versions = await AskForVersionsAsync(connection, cancellationToken).Stay();
-                connection.Hint = Security.Credential is null ? LoginErrors.MayExpectLogin(tls is not null) : null;
+                connection.Hint = Security.Credential is null && !isProven ? LoginErrors.MayExpectLogin(tls is not null) : null;
                 if (Security.Credential is { } credential)
                 {
                     connection.Login = new BrokerLogin(connection, versions, runtime, credential);

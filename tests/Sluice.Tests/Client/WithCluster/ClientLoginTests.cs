@@ -91,6 +91,21 @@ public sealed class ClientLoginTests : SecuredClusterTest
     }
 
     [Theory]
+    [InlineData(ApiKey.ApiVersions)]
+    [InlineData(ApiKey.Metadata)]
+    public async Task A_broker_that_has_served_the_client_and_then_closes_connections_gets_no_hint(ApiKey closedAt)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(static _ => { }, Token);
+        await using KafkaClient client = cluster.CreateClient();
+        await client.PingAsync(Token);
+        cluster.Faults.On(closedAt).Times(int.MaxValue).DropConnection();
+        await cluster.Network.ResetConnectionsAsync();
+        string reason = (await FailAsync(() => client.PingAsync(Token).AsTask())).Reason;
+        Assert.Contains("was lost", reason, StringComparison.Ordinal);
+        Assert.DoesNotContain("may expect", reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("classic")]
     [InlineData("consumer")]
     public async Task Producers_and_consumers_go_on_where_they_were_when_their_user_is_back(string protocol)
