@@ -1,7 +1,7 @@
 namespace Sluice.Administration;
 
 /// <summary>Passes each call on to the class for its subject.</summary>
-internal sealed class AdminClient : IAdminClient
+internal sealed class AdminClient : SecurityAdminClient, IAdminClient
 {
     private readonly TopicAdmin _topics;
     private readonly PartitionAdmin _partitions;
@@ -17,13 +17,10 @@ internal sealed class AdminClient : IAdminClient
     private readonly OffsetResetPlanner _resets;
     private readonly ClusterAdmin _cluster;
     private readonly QuorumAdmin _quorum;
-    private readonly AclAdmin _acls;
-    private readonly UserAdmin _users;
-    private readonly DelegationTokenAdmin _tokens;
     private readonly TransactionAdmin _transactions;
     private readonly ActivityAdmin _activity;
 
-    public AdminClient(AdminCalls calls, AdminRequests requests)
+    public AdminClient(AdminCalls calls, AdminRequests requests) : base(calls, requests)
     {
         _topics = new TopicAdmin(calls, requests);
         _partitions = new PartitionAdmin(calls, requests);
@@ -39,9 +36,6 @@ internal sealed class AdminClient : IAdminClient
         _resets = new OffsetResetPlanner(this);
         _cluster = new ClusterAdmin(calls, requests);
         _quorum = new QuorumAdmin(calls, requests);
-        _acls = new AclAdmin(calls, requests);
-        _users = new UserAdmin(calls, requests);
-        _tokens = new DelegationTokenAdmin(calls, requests);
         _transactions = new TransactionAdmin(calls, requests);
         _activity = new ActivityAdmin(calls, requests);
     }
@@ -276,46 +270,6 @@ internal sealed class AdminClient : IAdminClient
 
     public Task RemoveVoterAsync(int controller, Uuid directoryId, CancellationToken cancellationToken) =>
         _quorum.RemoveVoterAsync(controller, directoryId, cancellationToken);
-
-    public Task<IReadOnlyList<Acl>> ListAclsAsync(AclFilter? filter, CancellationToken cancellationToken) =>
-        _acls.ListAclsAsync(filter ?? new AclFilter(), cancellationToken);
-
-    public Task CreateAclAsync(Acl acl, CancellationToken cancellationToken) => _acls.CreateAclAsync(acl, cancellationToken);
-
-    public Task<IReadOnlyList<AdminResult<Acl>>> CreateAclsAsync(IEnumerable<Acl> acls, CancellationToken cancellationToken) =>
-        _acls.CreateAclsAsync(acls, cancellationToken);
-
-    public Task<IReadOnlyList<AdminResult<AclFilter, IReadOnlyList<Acl>>>> DeleteAclsAsync(
-        IEnumerable<AclFilter> filters, CancellationToken cancellationToken) => _acls.DeleteAclsAsync(filters, cancellationToken);
-
-    public Task<IReadOnlyList<AclOperation>> ListAuthorizedClusterOperationsAsync(CancellationToken cancellationToken) =>
-        _acls.ListAuthorizedClusterOperationsAsync(cancellationToken);
-
-    public Task<IReadOnlyList<ScramCredential>> ListScramCredentialsAsync(string? user, CancellationToken cancellationToken) =>
-        _users.ListScramCredentialsAsync(user, cancellationToken);
-
-    public Task SetScramCredentialAsync(
-        string user, SaslMechanism mechanism, string password, int iterations, CancellationToken cancellationToken) =>
-        _users.SetScramCredentialAsync(user, mechanism, password, iterations, cancellationToken);
-
-    public Task DeleteScramCredentialAsync(string user, SaslMechanism mechanism, CancellationToken cancellationToken) =>
-        _users.DeleteScramCredentialAsync(user, mechanism, cancellationToken);
-
-    public Task<DelegationToken> CreateDelegationTokenAsync(
-        KafkaPrincipal? owner, IEnumerable<KafkaPrincipal>? renewers, TimeSpan? maxLifetime, CancellationToken cancellationToken) =>
-        _tokens.CreateDelegationTokenAsync(owner, [.. renewers ?? []], maxLifetime, cancellationToken);
-
-    public Task<DateTimeOffset> RenewDelegationTokenAsync(
-        ReadOnlyMemory<byte> hmac, TimeSpan? period, CancellationToken cancellationToken) =>
-        _tokens.RenewDelegationTokenAsync(hmac, period, cancellationToken);
-
-    public Task<DateTimeOffset> ExpireDelegationTokenAsync(
-        ReadOnlyMemory<byte> hmac, TimeSpan? after, CancellationToken cancellationToken) =>
-        _tokens.ExpireDelegationTokenAsync(hmac, after, cancellationToken);
-
-    public Task<IReadOnlyList<DelegationToken>> ListDelegationTokensAsync(
-        IEnumerable<KafkaPrincipal>? users, CancellationToken cancellationToken) =>
-        _tokens.ListDelegationTokensAsync(users, cancellationToken);
 
     public Task<IReadOnlyList<TransactionListing>> ListTransactionsAsync(TransactionFilter? filter, CancellationToken cancellationToken) =>
         _transactions.ListTransactionsAsync(filter ?? new TransactionFilter(), cancellationToken);
