@@ -15,6 +15,11 @@ internal sealed class BrokerReports
     /// <summary>When this controller became active.</summary>
     public Instant Since { get; private set; }
 
+    /// <summary>
+    /// The highest default <c>min.insync.replicas</c> in the brokers' vitals. Their files may differ from the controller's.
+    /// </summary>
+    public int MinInSyncReplicas { get; set; }
+
     public void OnActivated(ClusterImage cluster, Instant now)
     {
         Since = now;

@@ -37,6 +37,15 @@ public sealed class ControllerView
     /// <summary>Returns the <c>min.insync.replicas</c> of a topic.</summary>
     public int MinInSyncReplicas(string topic) => TopicOrGroupConfig.OfTopic(topic, Layers).Int("min.insync.replicas");
 
+    /// <summary>
+    /// Returns how many in-sync replicas a demotion must leave to a topic, so that each possible leader still takes writes.
+    /// </summary>
+    internal int MinInSyncReplicasOfLeaders(string topic)
+    {
+        bool isOfTopic = Image.Configs.Value(ConfigResource.Topic(topic), "min.insync.replicas") is not null;
+        return isOfTopic ? MinInSyncReplicas(topic) : Math.Max(MinInSyncReplicas(topic), Reports.MinInSyncReplicas);
+    }
+
     /// <summary>Returns how the partitions of a topic get leaders when a broker comes or goes.</summary>
     public ElectionKind ElectionFor(string topic) => AllowsUncleanElection(topic) ? ElectionKind.Unclean : ElectionKind.Online;
 

@@ -38,6 +38,8 @@ internal sealed class DemotionDecisions(Controller controller)
     {
         ControllerView view = controller.View;
         Verdict = view.Layers.Boolean(EnableSetting) ? verdict : null;
+        view.Reports.MinInSyncReplicas =
+            verdict.Survey.Vitals.Values.Select(static vitals => vitals.MinInSyncReplicas).DefaultIfEmpty().Max();
         KeepSessions(now);
         SortedSet<int> sick = Verdict is null ? [] : ChooseSick(verdict, now);
 
@@ -122,7 +124,8 @@ internal sealed class DemotionDecisions(Controller controller)
         foreach (Diagnosis diagnosis in verdict.Diagnoses.Where(static diagnosis => diagnosis.Sickness == Sickness.NotAdmitted))
         {
             bool isStillNew = HealthSurvey.IsNewBroker(Image, diagnosis.NodeId) && IsAsSurveyed(diagnosis.NodeId, verdict.Survey);
-            if (isStillNew && sick.Add(diagnosis.NodeId)) OnDemoted(diagnosis.NodeId, now).WasNeverReached = true;
+            if (isStillNew && verdict.Survey.DoAllNodesReport && sick.Add(diagnosis.NodeId))
+                OnDemoted(diagnosis.NodeId, now).WasNeverReached = true;
         }
         return sick;
     }

@@ -16,7 +16,6 @@ internal static class IsrChanges
     public static ControllerResult<AlterPartitionResponse> Decide(
         ControllerView view, AlterPartitionRequest request, short version, HealthVerdict? health = null)
     {
-        bool isLeaderSick = health?.FindHarm(request.BrokerId) is not null;
         var response = new AlterPartitionResponse { Topics = [] };
         List<MetadataRecord> records = [];
         HashSet<(Uuid, int)> named = [];
@@ -29,7 +28,7 @@ internal static class IsrChanges
             foreach (AlterPartitionRequestPartition partition in topic.Partitions)
             {
                 result.Partitions.Add(named.Add((topic.TopicId, partition.PartitionIndex))
-                    ? Alter(view, (request.BrokerId, isLeaderSick), view.Image.Topics.Find(topic.TopicId), partition, version, records)
+                    ? Alter(view, request.BrokerId, view.Image.Topics.Find(topic.TopicId), partition, version, health, records)
                     : new() { PartitionIndex = partition.PartitionIndex, ErrorCode = (short)ErrorCode.InvalidRequest, Isr = [] });
             }
             response.Topics.Add(result);
@@ -38,10 +37,9 @@ internal static class IsrChanges
     }
 
     private static AlterPartitionResponsePartition Alter(
-        ControllerView view, (int Id, bool IsSick) leader, TopicImage? topic, AlterPartitionRequestPartition request, short version,
-        List<MetadataRecord> records)
+        ControllerView view, int brokerId, TopicImage? topic, AlterPartitionRequestPartition request, short version,
+        HealthVerdict? health, List<MetadataRecord> records)
     {
-        int brokerId = leader.Id;
         var result = new AlterPartitionResponsePartition { PartitionIndex = request.PartitionIndex, Isr = [] };
         List<(int Id, long Epoch)> isr = version >= 3
             ? request.NewIsrWithEpochs.ConvertAll(replica => (replica.BrokerId, replica.BrokerEpoch))
@@ -54,13 +52,13 @@ internal static class IsrChanges
         result.ErrorCode = (short)code;
         if (code != ErrorCode.None) return result;
 
-        // If a sick leader finds all its followers behind, the fault is its own. They have all committed records, so one of them leads.
-        bool handsOver = leader.IsSick && isr.Count == 1
-            && before!.Isr.Any(id => id != brokerId && !view.Demoted.Contains(id) && view.IsOnline(before, id));
+        int[] successors = isr.Count == 1 ? FindSuccessorsOfSickLeader(view, before!, health) : [];
+        bool handsOver = successors.Length > 0;
         var change = new PartitionChange(view, topic!.Name, topic.Id, request.PartitionIndex, before!)
         {
             TargetIsr = handsOver ? [.. before!.Isr] : isr.ConvertAll(replica => replica.Id),
             Demoted = handsOver ? view.Demoted.WithSick(brokerId) : view.Demoted,
+            Behind = handsOver ? [.. before!.Isr.Except(successors)] : [],
             TargetRecoveryState = (LeaderRecoveryState)request.LeaderRecoveryState,
             Election = view.ElectionFor(topic.Name),
         };
@@ -83,9 +81,19 @@ internal static class IsrChanges
         return result;
     }
 
+    /// <summary>
+    /// If a sick leader finds all its followers behind although some are healthy, the fault is its own. Those followers have all committed
+    /// records, so one of them should lead. Returns none if the leader is not sick.
+    /// </summary>
+    private static int[] FindSuccessorsOfSickLeader(ControllerView view, PartitionImage partition, HealthVerdict? health)
+    {
+        if (health is not { Survey.DoAllNodesReport: true } || health.FindHarm(partition.Leader) is null) return [];
+        return [.. partition.Isr.Where(id => health.IsHealthy(id) && !view.Demoted.Contains(id) && view.IsOnline(partition, id))];
+    }
+
     private static bool AddsBarredReplica(ControllerView view, string topic, PartitionImage before, List<(int Id, long Epoch)> isr)
     {
-        int minInSyncReplicas = view.MinInSyncReplicas(topic);
+        int minInSyncReplicas = view.MinInSyncReplicasOfLeaders(topic);
         return isr.Exists(replica => IsrBarriers.KeepOut(replica.Id, before, view.Demoted, minInSyncReplicas));
     }
 

@@ -118,7 +118,7 @@ internal sealed partial class PartitionChange
     private void RemoveDemoted()
     {
         if (Demoted.IsEmpty || !TargetIsr.Exists(Demoted.Contains)) return;
-        if (Demoted.AreDispensableIn([.. TargetIsr.Where(MayLead)], _view.MinInSyncReplicas(_topic)))
+        if (Demoted.AreDispensableIn([.. TargetIsr.Where(MayLead)], _view.MinInSyncReplicasOfLeaders(_topic)))
             TargetIsr = TargetIsr.FindAll(replica => !Demoted.Contains(replica));
     }
 

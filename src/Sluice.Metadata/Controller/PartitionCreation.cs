@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Base;
+using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Placement;
 using Sluice.Metadata.Records;
@@ -44,12 +45,8 @@ internal static class PartitionCreation
     {
         if (count > ControllerView.MaxRecordsPerOperation)
             return new(ErrorCode.PolicyViolation, "Excessively large number of partitions per request.");
-        BrokerImage[] brokers = [.. view.Image.Cluster.Brokers.Values.Where(broker => !broker.AllDirectoriesCordoned)];
-
-        // A demoted broker gets a new replica only if the replication factor can't be had without it.
-        BrokerImage[] fit = Array.FindAll(brokers, broker => !view.Demoted.Contains(broker.Id));
-        if (fit.Length >= replicationFactor && Array.Exists(fit, static broker => broker.IsActive)) brokers = fit;
-        var placer = new ReplicaPlacer(brokers.Select(broker => new UsableBroker(broker.Id, broker.Rack, !broker.IsActive)), random);
+        var placer = new ReplicaPlacer(
+            ChooseBrokers(view, replicationFactor).Select(broker => new UsableBroker(broker.Id, broker.Rack, !broker.IsActive)), random);
         if (placer.Check(replicationFactor) is { } reason)
             return new(
                 ErrorCode.InvalidReplicationFactor,
@@ -117,5 +114,24 @@ internal static class PartitionCreation
             into.Add(created!);
         }
         return ApiError.None;
+    }
+
+    /// <summary>
+    /// Leaves out the demoted brokers, unless that would cost an active replica or a rack: a demotion ends, but a placement stays. A new
+    /// broker that nobody has reached is used only if the replication factor can't be had without it.
+    /// </summary>
+    private static BrokerImage[] ChooseBrokers(ControllerView view, int replicationFactor)
+    {
+        BrokerImage[] all = [.. view.Image.Cluster.Brokers.Values.Where(broker => !broker.AllDirectoriesCordoned)];
+        if (view.Demoted.IsEmpty) return all;
+
+        BrokerImage[] healthy = Array.FindAll(all, broker => !view.Demoted.Contains(broker.Id));
+        BrokerImage[] reached = Array.FindAll(
+            all, broker => !view.Demoted.Sick.Contains(broker.Id) || !HealthSurvey.IsNewBroker(view.Image, broker.Id));
+        bool hasActiveReplicas = healthy.Count(static broker => broker.IsActive) >= replicationFactor;
+        if (hasActiveReplicas && CountRacks(healthy) >= Math.Min(replicationFactor, CountRacks(reached))) return healthy;
+        return reached.Length >= replicationFactor && Array.Exists(reached, static broker => broker.IsActive) ? reached : all;
+
+        static int CountRacks(BrokerImage[] brokers) => brokers.DistinctBy(static broker => broker.Rack).Count();
     }
 }

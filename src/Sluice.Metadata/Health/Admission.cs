@@ -13,7 +13,7 @@ internal static class Admission
     public static bool IsReached(HealthSurvey survey, BrokerImage broker)
     {
         NodeVitals[] witnesses = [.. survey.Vitals.Values.Where(peer => peer.NodeId != broker.Id && survey.IsActiveBroker(peer.NodeId))];
-        if (witnesses.Length == 0 || !survey.DoAllBrokersReport) return true;
+        if (witnesses.Length == 0 || !survey.DoAllNodesReport) return true;
 
         bool isKnown = Array.Exists(witnesses, witness => witness.MetadataOffset >= broker.Epoch);
         return isKnown && !FindUnreached(survey, broker.Id).Any();

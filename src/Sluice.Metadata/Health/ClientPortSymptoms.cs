@@ -26,9 +26,10 @@ internal static class ClientPortSymptoms
                 if (!isOdd) continue;
 
                 int limitMs = longest.HasAnswered ? HealthLimits.StallMs : HealthLimits.StallMs + HealthLimits.FirstResponseMs;
-                Impact impact = wasReached && closedSinceReached == 1 ? Impact.Stops : Impact.None;
+                bool isFull = survey.IsFull(longest);
+                Impact impact = wasReached && closedSinceReached == 1 && !isFull ? Impact.Stops : Impact.None;
                 found.Add(new Diagnosis(
-                    port.Key, Sickness.PortUnreachable, impact, IsConfirmed: longest.SilentMs >= limitMs,
+                    port.Key, isFull ? Sickness.ListenerFull : Sickness.PortUnreachable, impact, IsConfirmed: longest.SilentMs >= limitMs,
                     LinkSymptoms.DescribeClosedPort(port.Key, port.Select(static probe => probe.From), longest)));
             }
         }

@@ -17,8 +17,8 @@ internal sealed record HealthSurvey
     /// <summary>The leader of the quorum, or −1.</summary>
     public int ActiveController { get; init; } = -1;
 
-    /// <summary>False while an active broker has never sent vitals, because it is Apache Kafka or an older Sluice.</summary>
-    public bool DoAllBrokersReport { get; init; } = true;
+    /// <summary>False while an active broker or a voter sends no vitals, because it is Apache Kafka or an older Sluice.</summary>
+    public bool DoAllNodesReport { get; init; } = true;
 
     /// <summary>Returns true if the broker has no replicas in a cluster that has some.</summary>
     public static bool IsNewBroker(MetadataImage image, int brokerId) =>
@@ -28,6 +28,9 @@ internal sealed record HealthSurvey
 
     /// <summary>Returns true if some node reaches all its peers on this listener. Otherwise the listener may be behind NAT.</summary>
     public bool IsReachableElsewhere(string listener) => Vitals.Values.Any(vitals => vitals.ReachedListeners.Contains(listener));
+
+    /// <summary>Returns true if the link is silent only because its listener is full. Connected clients are served as usual.</summary>
+    public bool IsFull(NodeVitalsLink link) => Vitals.GetValueOrDefault(link.NodeId)?.FullListeners.Contains(link.Listener) == true;
 
     /// <summary>
     /// Returns the reported links of one kind, each with the node that probes it. A broker's epoch is the offset of its registration, so a

@@ -36,13 +36,16 @@ internal sealed record HealthVerdict(HealthSurvey Survey, ImmutableArray<Diagnos
     public Diagnosis? FindHarm(int nodeId) =>
         Diagnoses.FirstOrDefault(diagnosis => diagnosis.NodeId == nodeId && diagnosis.Impact != Impact.None);
 
+    /// <summary>Returns true if the node is heard, and nothing harmful is known or suspected of it.</summary>
+    public bool IsHealthy(int nodeId) => Survey.Vitals.ContainsKey(nodeId) && FindHarm(nodeId) is null && !Stopping.Contains(nodeId);
+
     /// <summary>
     /// Only the worst impact counts. If a second broker is even suspected of it, the trouble may be everywhere, and a demotion would only
     /// move the load.
     /// </summary>
     private static Diagnosis? FindOutlier(HealthSurvey survey, List<Diagnosis> found)
     {
-        if (!survey.DoAllBrokersReport) return null;
+        if (!survey.DoAllNodesReport) return null;
         List<Diagnosis> candidates = found.FindAll(diagnosis => diagnosis.Impact != Impact.None && MayHaveRoles(diagnosis.NodeId));
         if (candidates.Count == 0) return null;
 

@@ -4,7 +4,7 @@ namespace Sluice.Metadata.Health;
 
 /// <summary>
 /// Decides whether a broker may have been replaced as a leader without knowing it. That takes a majority of the voters to commit the
-/// change, and another broker to act on it. So a broker is safe while either a majority of the voters or all other brokers have no newer
+/// change, and another broker to act on it. So a broker is safe while either half of the voters or all other brokers have no newer
 /// metadata than its own. The second case is a cluster that has only lost its quorum.
 /// </summary>
 internal static class LeaseRules
@@ -18,21 +18,26 @@ internal static class LeaseRules
         Instant confirmedAt = brokers.Min(static broker => broker.ConfirmedAt);
         if (voters.Count > 0)
         {
-            Instant byMajority = voters.Select(static voter => voter.ConfirmedAt).OrderDescending().ElementAt(voters.Count / 2);
-            if (byMajority > confirmedAt) confirmedAt = byMajority;
+            Instant byHalf = voters.Select(static voter => voter.ConfirmedAt).OrderDescending().ElementAt((voters.Count - 1) / 2);
+            if (byHalf > confirmedAt) confirmedAt = byHalf;
         }
         return confirmedAt.PlusMs(HealthLimits.LeaseMs);
     }
 
-    /// <summary>Returns true if the broker hears no majority of the voters, and another broker that could take over is silent.</summary>
+    /// <summary>
+    /// Returns true if the cluster may be going on without this broker: a majority of the voters is silent, and so are at least half of
+    /// the brokers, among them one that could take over. If most brokers hear one another, it is more likely that the voters have failed.
+    /// </summary>
     /// <param name="voters">The voters. If the broker is one, it is in contact with itself.</param>
     /// <param name="brokers">The other active brokers.</param>
     /// <param name="sharesPartitionWith">Returns true if that broker and this one have replicas of the same partition.</param>
     public static bool IsIsolated(
         IReadOnlyList<PeerContact> voters, IReadOnlyList<PeerContact> brokers, Func<int, bool> sharesPartitionWith)
     {
-        bool hearsMajority = voters.Count(static voter => !voter.IsSilent) > voters.Count / 2;
-        return !hearsMajority && brokers.Any(broker => broker.IsSilent && sharesPartitionWith(broker.NodeId));
+        if (voters.Count(static voter => voter.IsSilent) <= voters.Count / 2) return false;
+        int silentBrokers = brokers.Count(static broker => broker.IsSilent);
+        int heardWithThis = brokers.Count - silentBrokers + 1;
+        return silentBrokers >= heardWithThis && brokers.Any(broker => broker.IsSilent && sharesPartitionWith(broker.NodeId));
     }
 }
 

@@ -73,9 +73,9 @@ internal static class LinkSymptoms
     public static string DescribeClosedPort(int nodeId, IEnumerable<int> probers, NodeVitalsLink link) =>
         Invariant($"The listener {link.Listener} of node {nodeId} at {link.Address} does not respond to {NameNodes(probers)}.");
 
-    /// <summary>Only links between active brokers count, and only on a listener that works somewhere.</summary>
+    /// <summary>Only links between active brokers count, and only on a listener that works somewhere and is not full.</summary>
     private static bool IsEvidence(HealthSurvey survey, int from, NodeVitalsLink link) =>
-        survey.IsActiveBroker(from) && survey.IsActiveBroker(link.NodeId)
+        survey.IsActiveBroker(from) && survey.IsActiveBroker(link.NodeId) && !survey.IsFull(link)
         && (link.WasReached || survey.IsReachableElsewhere(link.Listener));
 
     /// <summary>Removes the links of nodes whose silence has a diagnosis already.</summary>
@@ -106,12 +106,14 @@ internal static class LinkSymptoms
 
     /// <summary>
     /// Removes the links of the most accused node. One bad link accuses its ends equally. Every node must then choose the same end, and
-    /// keep to it: the end that is demoted already, else one that is not the active controller, else the end that doesn't respond.
+    /// keep to it. A node that nobody reaches must not lead. Otherwise either end will do, so the choice falls on the end that is demoted
+    /// already, else on one that is not the active controller, else on the end that doesn't respond.
     /// </summary>
     private static (int Culprit, List<BadLink> Explained) TakeCulprit(HealthSurvey survey, List<BadLink> links)
     {
         int culprit = links.SelectMany(static link => new[] { link.From, link.To }).Distinct()
             .OrderByDescending(id => links.Where(link => link.Touches(id)).Select(link => link.OtherEnd(id)).Distinct().Count())
+            .ThenByDescending(id => IsOnlyClosedInbound(survey, links, id))
             .ThenByDescending(survey.Demoted.Contains)
             .ThenBy(id => id == survey.ActiveController)
             .ThenByDescending(id => links.Exists(link => link.To == id))
@@ -121,6 +123,12 @@ internal static class LinkSymptoms
         links.RemoveAll(link => link.Touches(culprit));
         return (culprit, explained);
     }
+
+    /// <summary>Returns true if the node reaches its peers, but no other active broker reaches the node.</summary>
+    private static bool IsOnlyClosedInbound(HealthSurvey survey, List<BadLink> links, int nodeId) =>
+        survey.Vitals.ContainsKey(nodeId) && !links.Exists(link => link.From == nodeId)
+        && survey.Vitals.Keys.Where(id => id != nodeId && survey.IsActiveBroker(id))
+            .All(prober => links.Exists(link => link.From == prober && link.To == nodeId));
 
     private static string DescribeBroken(int culprit, List<BadLink> links) =>
         Invariant($"The network between node {culprit} and {NamePeers(culprit, links)} is broken: ")

@@ -52,7 +52,7 @@ internal sealed record NodeFinding(string Kind, int NodeId, bool IsProblem, stri
     public static NodeFinding OfRefusal(int nodeId, bool isIsolated) => new(
         NodeIsolated, nodeId, IsProblem: true,
         isIsolated
-            ? Invariant($"Node {nodeId} hears neither a majority of the controllers nor all other brokers, so it may have been replaced.")
+            ? Invariant($"Node {nodeId} hears neither most controllers nor most brokers, so it may have been replaced.")
             : Invariant($"Node {nodeId} was replaced as a leader, but cannot get or apply the metadata that says so."),
         "It closes the connections of producers and consumers, so that they go to other brokers.",
         "Restore its network, its disk, or the other nodes. It then serves again by itself.");
@@ -69,6 +69,7 @@ internal sealed record NodeFinding(string Kind, int NodeId, bool IsProblem, stri
             Sickness.NodeStalled => (NodeStalled, "Check the memory and the processors of that machine. If this lasts, restart the node."),
             Sickness.NodeSilent => ("node-silent", "Check that its machine and its process run, and its network."),
             Sickness.PortUnreachable => ("port-unreachable", CheckPort),
+            Sickness.ListenerFull => ("listener-full", "Raise max.connections or the limit for open files, or close idle clients."),
             Sickness.LinkBroken => ("link-broken", "Check firewalls and routes between these nodes."),
             Sickness.LinkLossy => ("link-lossy", "Check the network card, the cable and the switch of that machine."),
             Sickness.ClockWrong => ("clock-wrong", "Correct its clock, and synchronize the clocks of all machines with NTP."),
@@ -81,6 +82,7 @@ internal sealed record NodeFinding(string Kind, int NodeId, bool IsProblem, stri
     private static string DescribeEffect(Diagnosis diagnosis, bool isDemoted) => diagnosis switch
     {
         { Sickness: Sickness.NotAdmitted } => "It gets no replicas until it is reached.",
+        { Sickness: Sickness.ListenerFull } => "It has reached a limit for connections, so new clients wait.",
         { Impact: not Impact.None } when isDemoted => "It is demoted, so other brokers lead its partitions wherever they can.",
         { Sickness: Sickness.ClockWrong } => "It expires nothing early, but the timestamps that it checks or writes are off.",
         { Impact: Impact.Stops } => "Clients of its partitions wait for as long as it leads them or is in their ISRs.",

@@ -15,6 +15,9 @@ internal enum Sickness
     /// <summary>The node runs, but one of its advertised ports doesn't respond.</summary>
     PortUnreachable,
 
+    /// <summary>A listener accepts nobody, because it has reached a limit for connections.</summary>
+    ListenerFull,
+
     LinkBroken,
     LinkLossy,
     ClockWrong,

@@ -31,5 +31,6 @@ response DescribeCluster key 60 v0-2 flexible v0+
     IsIncluded      bool
     WallClockMs     int64
     MetadataOffset  int64  # of the responder's newest image
-    IsProberActive  bool   # false if that image has the prober as a broker that is fenced or demoted
+    IsFenced        bool   # the prober, in that image
+    IsDemoted       bool
     Vitals          bytes

@@ -9,6 +9,8 @@ data NodeVitals v0 flexible v0+
   StalledLane        string  # the processor loop that has not responded for longest
   StalledLaneMs      int32
   ReachedListeners   []string  # the listeners on which it reaches every active broker that it probes
+  FullListeners      []string  # the listeners that have recently paused at a connection limit
+  MinInSyncReplicas  int32     # the broker's default, which its file may set without the controller knowing
   Disks              []Disk
     Path                 string
     IoKind               int8   # of the unfinished I/O that is most overdue

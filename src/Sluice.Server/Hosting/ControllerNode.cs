@@ -92,7 +92,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         Metadata.Start();
         Telemetry.Spaces[0].Start();
         _network.Start();
-        _vitals.Start(brokerLoops: []);
+        _vitals.Start(brokerLoops: [], pauses: null);
         ControllerLifecycle.Start(Metadata, _settings, RandomIds.Next(_seams.Random), Endpoints, _seams.Log);
     }
 

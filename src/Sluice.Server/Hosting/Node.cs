@@ -124,7 +124,7 @@ public sealed class Node : INode
         if (_settings.IsController)
             ControllerLifecycle.Start(_parts.Metadata, _settings, _parts.Lifecycle.IncarnationId, _endpoints, _seams.Log);
         _parts.Lifecycle.Start(_endpoints);
-        _parts.Vitals.Start(_parts.Network.Loops);
+        _parts.Vitals.Start(_parts.Network.Loops, _parts.Network.Acceptor.Pauses);
     }
 
     /// <inheritdoc/>

@@ -14,6 +14,7 @@ internal sealed class NodeStanding
 
     private long _leaseEndNs = Instant.Never.Nanoseconds;
     private long _agreedLeadMs = Unknown;
+    private long _earliestLeadMs = Unknown;
     private volatile bool _isRefusingClients;
     private volatile NodeFinding[] _findings = [];
 
@@ -27,11 +28,18 @@ internal sealed class NodeStanding
     /// <summary>The sick nodes of the cluster, as this node sees them.</summary>
     public IReadOnlyList<NodeFinding> Findings => _findings;
 
-    /// <summary>How far the wall clock of the majority is ahead of this node's monotonic clock, or null if no peer has told.</summary>
+    /// <summary>How far the wall clock of the majority is ahead of this node's monotonic clock, or null if there never was one.</summary>
     public long? AgreedLeadMs
     {
         get => Volatile.Read(ref _agreedLeadMs) is not Unknown and long lead ? lead : null;
         set => Volatile.Write(ref _agreedLeadMs, value ?? Unknown);
+    }
+
+    /// <summary>The same for the earliest of the clocks that are heard, or null if only this node's is known.</summary>
+    public long? EarliestLeadMs
+    {
+        get => Volatile.Read(ref _earliestLeadMs) is not Unknown and long lead ? lead : null;
+        set => Volatile.Write(ref _earliestLeadMs, value ?? Unknown);
     }
 
     /// <summary>Tells the vitals lane whether the broker lets producers wait, and why. Set while the node is put together.</summary>
@@ -44,17 +52,21 @@ internal sealed class NodeStanding
     /// <summary>Returns true if no other broker can have taken over a partition that this node thinks it leads.</summary>
     public bool HasLease(Instant now) => now.Nanoseconds < Volatile.Read(ref _leaseEndNs);
 
-    /// <summary>Returns the wall-clock time by which things expire: this node's own, unless that is ahead of the majority.</summary>
-    public long ExpiryTimeMs(Instant now, long nowMs) => Math.Min(nowMs, AgreedTimeMs(now, nowMs));
+    /// <summary>
+    /// Returns the wall-clock time by which things expire: this node's own, unless that is ahead of the majority. Without a majority, the
+    /// earliest clock counts, because it expires the least.
+    /// </summary>
+    public long ExpiryTimeMs(Instant now, long nowMs) => Math.Min(nowMs, Correct(now, nowMs, AgreedLeadMs ?? EarliestLeadMs));
 
     /// <summary>
     /// Returns this node's wall-clock time, or that of the majority if they disagree. It is for times that are stored or compared with a
     /// client's: by a clock that is behind, honest timestamps lie in the future, and what is stored now would soon expire elsewhere.
     /// </summary>
-    public long AgreedTimeMs(Instant now, long nowMs)
+    public long AgreedTimeMs(Instant now, long nowMs) => Correct(now, nowMs, AgreedLeadMs);
+
+    private static long Correct(Instant now, long nowMs, long? leadMs)
     {
-        if (AgreedLeadMs is not { } leadMs) return nowMs;
-        long agreedMs = now.Milliseconds + leadMs;
-        return ClockVote.Agree(nowMs, agreedMs) ? nowMs : agreedMs;
+        long correctMs = now.Milliseconds + leadMs ?? nowMs;
+        return ClockVote.Agree(nowMs, correctMs) ? nowMs : correctMs;
     }
 }

@@ -49,8 +49,11 @@ internal sealed class ExchangeLink(
     /// </summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>True if the peer's metadata has this node as a broker that is fenced or demoted.</summary>
-    public bool SaysReplaced { get; private set; }
+    /// <summary>True if the peer's metadata has this node as a fenced broker.</summary>
+    public bool SaysFenced { get; private set; }
+
+    /// <summary>True if the peer's metadata has this node as a demoted or drained broker.</summary>
+    public bool SaysDemoted { get; private set; }
 
     /// <summary>For how many ticks this node has lacked metadata that the peer has.</summary>
     public int BehindTicks { get; private set; }
@@ -144,7 +147,7 @@ internal sealed class ExchangeLink(
 
         // This node may have been paused while the response waited for it.
         if (roundTripMs < HealthLimits.StallMs) ClockLeadMs = response.Probe.WallClockMs - lane.Now.Milliseconds;
-        SaysReplaced = !response.Probe.IsProberActive;
+        (SaysFenced, SaysDemoted) = (response.Probe.IsFenced, response.Probe.IsDemoted);
         _latest = (sentAt, response.Probe.MetadataOffset);
         _oldestUnapplied ??= _latest;
         onAnswered(response.Probe.Vitals);

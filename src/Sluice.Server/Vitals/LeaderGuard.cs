@@ -28,8 +28,8 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
     /// <inheritdoc cref="LeaseRules.IsIsolated"/>
     public bool IsIsolated { get; private set; }
 
-    /// <summary>True if a peer knows that this broker is fenced or demoted.</summary>
-    public bool IsToldReplaced => links.Exchanges.Any(static link => link.SaysReplaced && link.BehindTicks >= StaleTicks);
+    /// <summary>True if a peer knows that this broker is fenced or demoted, and the metadata that says so does not arrive.</summary>
+    public bool IsToldReplaced { get; private set; }
 
     private int NodeId => services.Settings.NodeId;
 
@@ -50,6 +50,9 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
         Instant leaseEnd = isLeaving ? default : LeaseRules.FindLeaseEnd(voters, brokers);
         services.Standing.SetLeaseEnd(isOn ? leaseEnd : Instant.Never);
 
+        bool knowsDemotion = view.Demoted.Contains(NodeId);
+        IsToldReplaced =
+            links.Exchanges.Any(link => link.BehindTicks >= StaleTicks && (link.SaysFenced || (link.SaysDemoted && !knowsDemotion)));
         IsIsolated = LeaseRules.IsIsolated(voters, brokers, id => FindPartners(view.Image.Topics).Contains(id));
         Refusal = isOn && (IsIsolated || IsToldReplaced) ? NodeFinding.OfRefusal(NodeId, IsIsolated) : null;
         services.Standing.IsRefusingClients = Refusal is not null;

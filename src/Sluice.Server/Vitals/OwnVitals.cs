@@ -3,15 +3,17 @@ using Sluice.Base.Lanes;
 using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Network.Counters;
 using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Vitals;
 
 /// <summary>Measures this node's disks, lanes and clock. Owned by the vitals lane.</summary>
-internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadOnlyList<LanePulse> loops)
+internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadOnlyList<LanePulse> loops, ListenerPauses? pauses)
 {
     private readonly DiskMeter _disks = new(services.Io);
     private readonly LanePulse _metadata = new(services.Metadata.Lane, services.Scheduler.Time);
+    private readonly Dictionary<string, (long PausedMs, Instant FullUntil)> _pauses = [];
     private TickWindow _busyTicks;
 
     /// <summary>Takes the measures of one tick, which has come <paramref name="tickDelayMs"/> late.</summary>
@@ -33,6 +35,8 @@ internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadO
             BusyPercent = _busyTicks.Percent,
             StalledLane = slowest?.StalledMs > 0 ? slowest.Lane.Name : "",
             StalledLaneMs = slowest?.StalledMs ?? 0,
+            FullListeners = FindFullListeners(lane.Now),
+            MinInSyncReplicas = loops.Count == 0 ? 0 : services.View.Current.TopicSettings.Layers.Int("min.insync.replicas"),
         };
         _disks.Describe(vitals);
         links.Describe(image, vitals);
@@ -46,13 +50,31 @@ internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadO
     {
         NodeStanding standing = services.Standing;
         long ownLeadMs = nowMs - now.Milliseconds;
-        IEnumerable<long> peers = links.Exchanges
-            .Where(static link => link.ClockLeadMs is not null && !link.IsUnsupported && link.SilentMs < HealthLimits.StallMs)
-            .DistinctBy(static link => link.Target.NodeId).Select(static link => link.ClockLeadMs!.Value);
+        long[] leadsMs =
+        [
+            ownLeadMs,
+            .. links.Exchanges
+                .Where(static link => link.ClockLeadMs is not null && !link.IsUnsupported && link.SilentMs < HealthLimits.StallMs)
+                .DistinctBy(static link => link.Target.NodeId).Select(static link => link.ClockLeadMs!.Value),
+        ];
 
-        // A node whose last peer was removed has no majority to keep to.
+        // A clock that has jumped can't outvote the time that was agreed before. A node whose last peer was removed follows its own.
         bool hasPeers = links.Exchanges.Any(static link => !link.IsUnsupported);
-        standing.AgreedLeadMs = hasPeers ? ClockVote.Count(peers.Append(ownLeadMs), standing.AgreedLeadMs) : null;
+        standing.AgreedLeadMs = hasPeers ? ClockVote.FindMajority(leadsMs) ?? standing.AgreedLeadMs : null;
+        standing.EarliestLeadMs = leadsMs.Length > 1 ? leadsMs.Min() : null;
         return standing.AgreedLeadMs is { } agreedMs && !ClockVote.Agree(ownLeadMs, agreedMs) ? ownLeadMs - agreedMs : 0;
+    }
+
+    /// <summary>A listener counts as full until the probes have had time to get through again.</summary>
+    private List<string> FindFullListeners(Instant now)
+    {
+        List<string> full = [];
+        foreach ((string listener, long pausedMs) in pauses?.ListTotals() ?? [])
+        {
+            (long knownMs, Instant fullUntil) = _pauses.GetValueOrDefault(listener);
+            if (pausedMs != knownMs) _pauses[listener] = (pausedMs, fullUntil = now.PlusMs(2 * HealthLimits.StallMs));
+            if (now < fullUntil) full.Add(listener);
+        }
+        return full;
     }
 }

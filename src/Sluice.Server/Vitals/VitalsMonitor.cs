@@ -6,6 +6,7 @@ using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
+using Sluice.Server.Network.Counters;
 using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Vitals;
@@ -42,10 +43,11 @@ internal sealed class VitalsMonitor : ILaneOwner
 
     /// <summary>Begins to probe. Can be called once, from any lane.</summary>
     /// <param name="brokerLoops">The loops that serve clients and brokers. A node that is only a controller has none.</param>
-    public void Start(IReadOnlyList<ProcessorLoop> brokerLoops) => Lane.Post(lane =>
+    /// <param name="pauses">The pauses of their listeners.</param>
+    public void Start(IReadOnlyList<ProcessorLoop> brokerLoops, ListenerPauses? pauses) => Lane.Post(lane =>
     {
         _loops = [.. brokerLoops.Select(loop => (loop, new LanePulse(loop.Lane, _services.Scheduler.Time)))];
-        _own = new OwnVitals(_services, _links, [.. _loops.Select(static watched => watched.Pulse)]);
+        _own = new OwnVitals(_services, _links, [.. _loops.Select(static watched => watched.Pulse)], pauses);
         _tickDue = lane.Now;
         Tick(lane);
     });
@@ -71,14 +73,13 @@ internal sealed class VitalsMonitor : ILaneOwner
         if (VitalsCodec.Decode(probe) is not { } vitals) return null;
         Lane.TryPost(_ => Add(vitals)); // If the mailbox is full, the next probe brings newer ones.
         MetadataImage image = _services.Metadata.Image;
-        bool isReplaced = image.Cluster.Broker(vitals.NodeId) is { } broker
-            && (broker.Fenced || DemotedBrokers.Of(image.Configs).Contains(broker.Id));
         return new DescribeClusterResponseProbe
         {
             IsIncluded = true,
             WallClockMs = Clock.NowMs(_services.Scheduler.Time),
             MetadataOffset = image.Provenance.Offset,
-            IsProberActive = !isReplaced,
+            IsFenced = image.Cluster.Broker(vitals.NodeId) is { Fenced: true },
+            IsDemoted = DemotedBrokers.Of(image.Configs).Contains(vitals.NodeId),
             Vitals = _encoded,
         };
     }
@@ -131,7 +132,7 @@ internal sealed class VitalsMonitor : ILaneOwner
             Vitals = _peers.ListFresh(),
             Demoted = _guard is { IsToldReplaced: true } ? demoted.WithSick(_services.Settings.NodeId) : demoted,
             ActiveController = _services.Metadata.LeaderId,
-            DoAllBrokersReport = _peers.HaveAllBrokersReported(image),
+            DoAllNodesReport = _peers.HaveAllBrokersReported(image) && !_links.Exchanges.Any(static link => link.IsUnsupported),
         };
     }
 

@@ -12,6 +12,10 @@ internal sealed class ListenerPauses
     public void Add(string listener, long milliseconds) =>
         Interlocked.Add(ref _listeners.GetOrAdd(listener, static _ => (new(), new())).Ms.Value, milliseconds);
 
+    /// <summary>Returns the whole time for which each listener has paused. For any lane.</summary>
+    public IEnumerable<(string Listener, long PausedMs)> ListTotals() =>
+        _listeners.Select(static listener => (listener.Key, Volatile.Read(ref listener.Value.Ms.Value)));
+
     /// <summary>Returns the part of the last minutes, from 0 to 1. Only one reader at a time may call it.</summary>
     public (string Listener, double Part)[] Read(Instant start, Instant now) =>
     [

@@ -178,7 +178,36 @@ public sealed class DemotionTests
 
         Assert.Equal(ErrorCode.NewLeaderElected, Propose(1, [2]));
 
-        Assert.Equal("3: 3,1", Describe("t")[1]);
+        Assert.Equal("1: 3,1", Describe("t")[1]);
+    }
+
+    [Fact]
+    public void A_sick_leader_does_not_hand_over_to_a_sick_follower()
+    {
+        Decide(Hangs(2).Unfinished(1, IoKind.Write, 40_000).Unfinished(3, IoKind.Write, 40_000));
+
+        Assert.Equal(ErrorCode.None, Propose(1, [2]));
+
+        Assert.Equal("2: 2", Describe("t")[1]);
+    }
+
+    [Fact]
+    public void A_demotion_respects_a_minimum_that_only_the_files_of_the_brokers_set()
+    {
+        Decide(Hangs(2).With(1, vitals => vitals.MinInSyncReplicas = 3));
+
+        Assert.Equal(["1: 1,2,3", "3: 2,3,1", "3: 3,1,2"], Describe("t"));
+    }
+
+    [Fact]
+    public void A_demoted_broker_gets_new_replicas_rather_than_a_dead_one_alone()
+    {
+        Decide(Hangs(2));
+        _cluster.Heartbeat(3, fence: true);
+
+        _cluster.Create("two", partitions: 6, replicas: 2);
+
+        Assert.All(_cluster.Image.Topics.Find("two")!.Partitions, partition => Assert.Equal([1, 2], partition.Replicas.Order()));
     }
 
     [Fact]

@@ -50,6 +50,9 @@ public sealed class HealthVerdictTests
         ["all links lose packets"] = (survey => survey.Lossy(1, 2, 50).Lossy(2, 3, 50).Lossy(1, 3, 50), "3 LinkLossy, 2 LinkLossy", null),
         ["a port for clients has closed"] = (
             survey => survey.Silent(1, 2, kind: LinkKind.Client).Silent(3, 2, kind: LinkKind.Client), "2 PortUnreachable", 2),
+        ["a port for clients is at its limit for connections"] = (
+            survey => survey.Silent(1, 2, kind: LinkKind.Client).With(2, vitals => vitals.FullListeners.Add(SurveyBuilder.External)),
+            "2 ListenerFull", null),
         ["one prober still reaches it"] = (survey => survey.Silent(1, 2, kind: LinkKind.Client).Link(3, 2, LinkKind.Client), "", null),
         ["a load balancer before all brokers has failed"] = (
             survey => survey.Silent(1, 2, kind: LinkKind.Client).Silent(2, 3, kind: LinkKind.Client),
@@ -85,13 +88,17 @@ public sealed class HealthVerdictTests
     [Fact]
     public void Nobody_is_an_outlier_beside_a_broker_without_vitals()
     {
-        var survey = new SurveyBuilder(SurveyBuilder.CreateCluster()) { DoAllBrokersReport = false };
+        var survey = new SurveyBuilder(SurveyBuilder.CreateCluster()) { DoAllNodesReport = false };
 
         HealthVerdict verdict = survey.Unfinished(2, IoKind.Write, 5_000).Judge();
 
         Assert.Single(verdict.Diagnoses);
         Assert.Null(verdict.Outlier);
     }
+
+    [Fact]
+    public void Of_two_brokers_the_unreachable_one_is_the_outlier_even_if_it_is_the_active_controller() =>
+        Assert.Equal(1, new SurveyBuilder(SurveyBuilder.CreateCluster(brokers: 2)).Silent(2, 1).Judge().Outlier?.NodeId);
 
     [Fact]
     public void The_only_broker_is_named_but_is_no_outlier()

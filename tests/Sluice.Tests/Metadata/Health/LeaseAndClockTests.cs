@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Metadata.Health;
+using Sluice.Server.Runtime;
 using Xunit;
 
 namespace Sluice.Tests.Metadata.Health;
@@ -13,8 +14,9 @@ public sealed class LeaseAndClockTests
     [InlineData(new[] { 9_000, 1_000, 2_000 }, new[] { 1_000, 2_000 }, 2_000)] // the broker is isolated
     [InlineData(new[] { 1_000, 1_000, 1_000 }, new[] { 8_000, 9_000 }, 8_000)] // only the quorum is lost
     [InlineData(new[] { 9_000, 9_000, 1_000, 1_000, 1_000 }, new[] { 9_000, 1_000, 1_000, 1_000 }, 1_000)] // two of five are cut off
-    [InlineData(new[] { 9_000, 1_000 }, new[] { 1_000 }, 1_000)] // half is no majority
-    public void A_lease_runs_from_the_confirmation_by_most_voters_or_by_all_brokers(int[] voters, int[] brokers, int confirmedAtMs) =>
+    [InlineData(new[] { 9_000, 1_000 }, new[] { 1_000 }, 9_000)] // the other half is no majority
+    public void A_lease_runs_from_the_confirmation_by_half_of_the_voters_or_by_all_brokers(
+        int[] voters, int[] brokers, int confirmedAtMs) =>
         Assert.Equal(At(confirmedAtMs + HealthLimits.LeaseMs), LeaseRules.FindLeaseEnd(ConfirmedAt(voters), ConfirmedAt(brokers)));
 
     [Fact]
@@ -29,21 +31,30 @@ public sealed class LeaseAndClockTests
     [InlineData(new[] { false, true, true }, new[] { true, true }, false, false)] // nobody can replace it
     [InlineData(new[] { false, false, true }, new[] { false, true }, true, false)] // one node is silent
     [InlineData(new[] { true, true, true }, new[] { false, false }, true, false)] // only the quorum is lost
-    public void A_broker_is_isolated_if_most_voters_and_a_possible_successor_are_silent(
+    [InlineData(new[] { false, false, true, true }, new[] { false, true, true }, true, false)] // neither half can elect anybody
+    [InlineData(new[] { true }, new[] { true, false }, true, false)] // the only controller is gone with its broker
+    [InlineData(new[] { true, true, true }, new[] { true }, true, true)]
+    public void A_broker_is_isolated_if_most_voters_and_half_of_the_brokers_are_silent(
         bool[] silentVoters, bool[] silentBrokers, bool sharesPartitions, bool isIsolated) =>
         Assert.Equal(isIsolated, LeaseRules.IsIsolated(Silent(silentVoters), Silent(silentBrokers), _ => sharesPartitions));
 
     [Theory]
-    [InlineData(new long[] { 5, 7, 30 * DayMs }, null, 7L)]
-    [InlineData(new long[] { -30 * DayMs, 5, 7 }, null, 5L)]
-    [InlineData(new long[] { 5, 30 * DayMs }, 3L, 3L)] // no majority, so the time before the jump stays
-    [InlineData(new long[] { -30 * DayMs, 5 }, 3L, 3L)]
-    [InlineData(new long[] { 5, 30 * DayMs }, null, 5L)]
-    [InlineData(new long[] { 30 * DayMs }, 3L, 3L)] // the node is alone
-    [InlineData(new long[] { 30 * DayMs, 30 * DayMs, 5 }, 3L, 30 * DayMs)] // most clocks were corrected
-    [InlineData(new long[] { long.MinValue, 5, 7, long.MaxValue, 6 }, null, 6L)]
-    public void The_clock_of_the_majority_counts(long[] leadsMs, long? previous, long agreed) =>
-        Assert.Equal(agreed, ClockVote.Count(leadsMs, previous));
+    [InlineData(new long[] { 5, 7, 30 * DayMs }, 7L)]
+    [InlineData(new long[] { -30 * DayMs, 5, 7 }, 5L)]
+    [InlineData(new long[] { 5, 30 * DayMs }, null)]
+    [InlineData(new long[] { 30 * DayMs }, null)]
+    [InlineData(new long[] { 30 * DayMs, 30 * DayMs, 5 }, 30 * DayMs)]
+    [InlineData(new long[] { long.MinValue, 5, 7, long.MaxValue, 6 }, 6L)]
+    public void The_clock_of_the_majority_counts(long[] leadsMs, long? agreed) => Assert.Equal(agreed, ClockVote.FindMajority(leadsMs));
+
+    [Fact]
+    public void Without_a_majority_things_expire_by_the_earliest_clock_but_are_stamped_by_the_own_one()
+    {
+        var standing = new NodeStanding { EarliestLeadMs = DayMs };
+
+        Assert.Equal(DayMs, standing.ExpiryTimeMs(default, 30 * DayMs));
+        Assert.Equal(30 * DayMs, standing.AgreedTimeMs(default, 30 * DayMs));
+    }
 
     private static Instant At(int milliseconds) => default(Instant).PlusMs(milliseconds);
 

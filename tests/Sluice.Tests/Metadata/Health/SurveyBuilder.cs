@@ -22,7 +22,7 @@ internal sealed class SurveyBuilder
 
     public int ActiveController { get; set; } = 1;
 
-    public bool DoAllBrokersReport { get; set; } = true;
+    public bool DoAllNodesReport { get; set; } = true;
 
     /// <summary>Returns brokers that all have a replica of the topic "t", whose partition N is led by broker N + 1.</summary>
     public static ControllerHarness CreateCluster(int brokers = 3)
@@ -79,7 +79,7 @@ internal sealed class SurveyBuilder
         Vitals = _vitals.ToImmutableSortedDictionary(),
         Demoted = DemotedBrokers.Of(_cluster.Image.Configs),
         ActiveController = ActiveController,
-        DoAllBrokersReport = DoAllBrokersReport,
+        DoAllNodesReport = DoAllNodesReport,
     });
 
     private SurveyBuilder Change(Action change)

@@ -171,6 +171,45 @@ public sealed class SickNodeTests
     }
 
     [Fact]
+    public void A_rolling_restart_gives_no_finding()
+    {
+        var cluster = new SickCluster();
+
+        foreach (SteppedMember member in cluster.Nodes.Members.Concat(cluster.Nodes.Members))
+        {
+            member.BeginStop();
+            cluster.WaitFor(() => member.HasStopped, withinMs: 30_000);
+            member.Kill();
+            cluster.RunFor(4_000);
+            member.Start();
+            cluster.RunFor(6_000);
+        }
+
+        Assert.DoesNotContain(cluster.Nodes.Log.Lines, line => line.Contains("Health:", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_broker_at_its_limit_for_connections_is_named_and_keeps_its_roles()
+    {
+        var nodes = new SteppedCluster(3, seed: 1, rolesOf: _ => ClusterFixture.Combined);
+        foreach (SteppedMember member in nodes.Members)
+        {
+            member.Configure(
+                ("listeners", $"PLAINTEXT://{member.Host}:9092,CONTROLLER://{member.Host}:9093,OUTER://{member.Host}:9094"),
+                ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,OUTER:PLAINTEXT"),
+                ("listener.name.outer.max.connections", "5"));
+            member.Start();
+        }
+        ClusterFixture.WaitForBrokers(nodes);
+        nodes.Scheduler.RunFor(2_000);
+
+        for (int i = 0; i < 100; i++) nodes.Members[1].Connect(port: 9094);
+        nodes.Scheduler.RunFor(10_000);
+
+        Assert.Equal(["listener-full 2"], SickCluster.AskForFindings(nodes.Members[0]));
+    }
+
+    [Fact]
     public void A_pause_of_all_nodes_demotes_nobody()
     {
         var cluster = new SickCluster();
