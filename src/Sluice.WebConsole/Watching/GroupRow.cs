@@ -3,11 +3,8 @@ namespace Sluice.WebConsole.Watching;
 /// <summary>A group in a list. Its lag in seconds is the age of the oldest record that it has not committed.</summary>
 internal sealed record GroupRow(string Name, string Kind, string State, int? Members, int Topics, long? Lag, double? LagSeconds)
 {
-    /// <summary>The lag that is known while a member holds a partition without a commit. Then <see cref="Lag"/> is null.</summary>
+    /// <summary>The lag that is known while a member holds a partition without a commit. Then <see cref="Lag"/> is never 0.</summary>
     public long? LagAtLeast { get; init; }
-
-    /// <summary>The lag, or else a lower bound that says something.</summary>
-    internal long? KnownLag => Lag ?? (LagAtLeast > 0 ? LagAtLeast : null);
 
     /// <summary>Its lag in the last quarter of an hour.</summary>
     public IReadOnlyList<float> Trend { get; init; } = [];

@@ -28,7 +28,7 @@ internal sealed class Histories
             }
             foreach (GroupRow group in snapshot.GroupRows)
             {
-                if (group.KnownLag is null) continue;
+                if (group.Lag is null) continue;
                 if (_lags.Count < MostGroups && !_lags.ContainsKey(group.Name)) _lags[group.Name] = CreateRanges();
             }
             int points = Math.Min(MostPointsPerSeries, MostPoints / _throughput.Length / (_lags.Count + 1));
@@ -36,7 +36,7 @@ internal sealed class Histories
             foreach ((string name, Series[] ranges) in _lags)
             {
                 GroupRow? group = rows.GetValueOrDefault(name);
-                Add(ranges, group?.KnownLag, group?.LagSeconds, points);
+                Add(ranges, group?.Lag, group?.LagSeconds, points);
             }
         }
 

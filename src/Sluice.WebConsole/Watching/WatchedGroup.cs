@@ -39,6 +39,7 @@ internal sealed record WatchedGroup(GroupListing Listing, int? Members, GroupPos
             : Positions.Max(one => one.GetLagSeconds(now));
         int topics = Positions.DistinctBy(static one => one.Partition.Topic).Count();
         var row = new GroupRow(Listing.Id, Listing.Kind.ToString(), Listing.State.ToString(), Members, topics, known, seconds);
-        return Uncommitted.Length == 0 ? row : row with { Lag = null, LagSeconds = known > 0 ? seconds : null, LagAtLeast = known ?? 0 };
+        if (Uncommitted.Length == 0) return row;
+        return known > 0 ? row with { LagAtLeast = known } : row with { Lag = null, LagSeconds = null, LagAtLeast = 0 };
     }
 }

@@ -41,16 +41,16 @@ public sealed class HealthReadingTests
     }
 
     [Theory]
-    [InlineData(0, 0, "0")]
-    [InlineData(0, 500, "unknown")]
-    [InlineData(3, 500, "at least 3")]
-    public void A_member_that_holds_records_without_a_commit_makes_the_lag_unknown(long known, long end, string shown)
+    [InlineData(0, 0, "0", 0L)]
+    [InlineData(0, 500, "unknown", null)]
+    [InlineData(3, 500, "at least 3", 3L)]
+    public void A_member_that_holds_records_without_a_commit_makes_the_lag_a_lower_bound(long known, long end, string shown, long? exact)
     {
         var member = new GroupMember("id", "client", "host", []);
         PartitionLag[] partitions = [new(new("a", 0), 5, 5 + known, known, member), new(new("a", 1), Offset.Unset, end, null, member)];
 
         Cell lag = GroupRows.SumLag(new GroupLag("g", GroupState.Stable, known, partitions));
 
-        Assert.Equal((shown, end > 0), (lag.FormatForPeople(), lag.Value is null));
+        Assert.Equal((shown, exact), (lag.FormatForPeople(), (long?)lag.Value));
     }
 }

@@ -138,6 +138,17 @@ public sealed class ClusterWatchTests
     }
 
     [Fact]
+    public void A_lag_that_is_only_a_lower_bound_is_still_a_number()
+    {
+        var listing = new GroupListing("billing", GroupKind.Classic, GroupState.Stable, "consumer");
+        var group = new WatchedGroup(listing, 1, [new(new("orders", 0), 5) { Lag = 40 }]) { Uncommitted = [new("orders", 1)] };
+
+        GroupRow row = group.ToRow(now: 0);
+
+        Assert.Equal((40, 40), (row.Lag, row.LagAtLeast));
+    }
+
+    [Fact]
     public async Task Calls_with_little_patience_get_past_a_silent_broker()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Brokers = 2, Token);

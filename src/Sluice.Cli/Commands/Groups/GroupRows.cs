@@ -25,12 +25,12 @@ internal static class GroupRows
         return isUnstarted && sum.IsComplete ? default : DescribeLag(sum);
     }
 
-    /// <summary>Programs get no number for a lower bound.</summary>
+    /// <summary>Programs get a lower bound too, so that their alerts still fire, but never a 0 that may be wrong.</summary>
     public static Cell DescribeLag(LagSum sum) => sum switch
     {
         { IsComplete: true } => Cell.Count(sum.AtLeast),
         { AtLeast: 0 } => default(Cell) with { Text = "unknown", Tint = Tint.Yellow },
-        _ => default(Cell) with { Text = $"at least {HumanText.FormatCount(sum.AtLeast)}", Tint = Tint.Yellow },
+        _ => (Cell)sum.AtLeast with { Text = $"at least {HumanText.FormatCount(sum.AtLeast)}", Tint = Tint.Yellow },
     };
 
     public static Table ListMembers(GroupDescription group)
