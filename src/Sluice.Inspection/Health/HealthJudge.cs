@@ -88,6 +88,12 @@ internal static class HealthJudge
                 "Nothing can change: no partition gets a new leader, and what is shown of brokers and partitions may be outdated.",
                 "If this outlasts an election of some seconds, check that the controllers run, and reach one another's ports.");
         }
+        if (snapshot.QuorumFailure is { } failure)
+        {
+            yield return new HealthFinding(
+                "no-controller", Severity.Problem, HealthArea.Quorum, $"The quorum can't be described. {failure.Reason}",
+                "It is unknown whether partitions can get new leaders.", "Read the logs of the controllers.");
+        }
         if (snapshot.Quorum is { } quorum && QuorumHealth.FindLagging(quorum) is [_, ..] lagging)
         {
             yield return new HealthFinding(

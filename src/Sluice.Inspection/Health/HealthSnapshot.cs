@@ -27,8 +27,14 @@ internal sealed record HealthSnapshot(ClusterDescription Cluster)
     /// <summary>When the quorum was asked for and when it came, by this machine's clock.</summary>
     public (DateTimeOffset Asked, DateTimeOffset Answered) QuorumTimes { get; init; }
 
-    /// <summary>A missing permission, or a cluster with ZooKeeper. That says nothing against the controllers.</summary>
+    /// <summary>The error that came instead of the quorum, if asking again would not help.</summary>
     public Error? QuorumRefusal { get; init; }
+
+    /// <summary>A missing permission, a cluster with ZooKeeper, or too little memory here say nothing against the controllers.</summary>
+    public Error? QuorumFailure =>
+        QuorumRefusal is { IsAuthorizationFailure: false, Code: not (ErrorCode.UnsupportedVersion or ErrorCode.MessageTooLarge) }
+            ? QuorumRefusal
+            : null;
 
     public bool LacksController => Quorum is null && QuorumRefusal is null;
 

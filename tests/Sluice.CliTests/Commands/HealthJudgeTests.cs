@@ -100,6 +100,14 @@ public sealed class HealthJudgeTests
     public void A_cluster_that_hides_its_quorum_does_not_lack_a_controller() => Assert.True(HealthJudge.Judge(
         Snapshot() with { Quorum = null, QuorumRefusal = new Error(ErrorCode.UnsupportedVersion, "", "") }).IsHealthy);
 
+    [Fact]
+    public void A_quorum_that_fails_with_another_error_is_a_problem()
+    {
+        var error = new Error(ErrorCode.UnknownServerError, "", "It broke.");
+        HealthFinding finding = Find("no-controller", Snapshot() with { Quorum = null, QuorumRefusal = error });
+        Assert.Equal((Severity.Problem, "The quorum can't be described. It broke."), (finding.Severity, finding.Cause));
+    }
+
     private static HealthFinding Find(string kind, HealthSnapshot snapshot) =>
         Assert.Single(HealthJudge.Judge(snapshot).Findings, finding => finding.Kind == kind);
 
