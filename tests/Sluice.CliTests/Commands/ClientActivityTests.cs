@@ -25,6 +25,17 @@ public sealed class ClientActivityTests(InterruptionTests.Broker broker) : IClas
         Assert.Contains(@"producer  shop\x1B[2J\n  User:ANONYMOUS", Run("topic describe seen -o table"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Programs_learn_that_nobody_covers_only_the_time_since_the_start_of_the_broker()
+    {
+        Run("topic create unseen -p 1");
+
+        JsonNode described = DescribeWithAllBrokers("unseen");
+
+        Assert.Equal(0, (int)described["clientsSeen"]!);
+        Assert.InRange((long?)described["clientsPeriodMs"] ?? -1, 0, 15 * 60_000);
+    }
+
     [Theory]
     [InlineData(false, false, "nobody in the last 15 min", 0L)]
     [InlineData(true, false, "unknown", null)]

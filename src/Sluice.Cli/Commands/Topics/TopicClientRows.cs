@@ -14,7 +14,10 @@ internal static class TopicClientRows
     {
         if (activity is null) return [];
         foreach (string note in TopicActivityNotes.List(activity)) run.Warn(note);
-        return [("clientsSeen", Summarize(activity)), ("clients", List(activity))];
+        (string, Cell)[] details = [("clientsSeen", Summarize(activity)), ("clients", List(activity))];
+
+        // People read the period in the summary. Just after a broker's restart, "nobody" covers only seconds.
+        return run.Format == OutputFormat.Table ? details : [.. details, ("clientsPeriodMs", Cell.Duration(activity.Period))];
     }
 
     /// <summary>Programs get the number only if it is certain, so that 0 means nobody.</summary>
