@@ -28,6 +28,14 @@ public sealed class DrainRulesTests
         Assert.Equal(state, DrainRules.Judge(1, partition, Demoted).ToString());
     }
 
+    [Fact]
+    public void A_broker_that_is_down_is_still_needed_for_its_single_replicas()
+    {
+        var offline = new HeldPartition(new("a", 0), new PartitionDescription(0, null, [1], []), 1);
+
+        Assert.Equal(DrainState.OnlyReplica, DrainRules.Judge(1, offline, Demoted));
+    }
+
     [Theory]
     [InlineData(2, false, false)]
     [InlineData(2, true, true)]

@@ -12,8 +12,10 @@ internal static class DrainRules
     public static DrainState Judge(int brokerId, HeldPartition partition, DemotedBrokers demoted)
     {
         PartitionDescription state = partition.State;
-        if (!state.InSync.Contains(brokerId)) return DrainState.Released;
+
+        // This comes first, because a broker that is down may have left the ISR even of its single replicas.
         if (state.Replicas.Count == 1) return DrainState.OnlyReplica;
+        if (!state.InSync.Contains(brokerId)) return DrainState.Released;
 
         int[] others = [.. state.InSync.Where(id => id != brokerId)];
         if (state.Leader == brokerId) return others.All(demoted.Contains) ? DrainState.NoOtherLeader : DrainState.Pending;
