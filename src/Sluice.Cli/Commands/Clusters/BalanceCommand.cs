@@ -59,6 +59,11 @@ internal sealed class BalanceCommand : FriendlyCommand
         ClusterState state = await ClusterState.ReadAsync(cluster, leaving);
         if (run.Get(_cancel)) return await CancelAsync(cluster, state.UnderWay, run);
         ReplicaMove[] moves = state.Plan();
+        if (moves.Length == 0)
+        {
+            // The report would say that these brokers can be stopped.
+            foreach (int id in leaving) await HiddenTopics.EnsureNoneAsync(client.Admin, id, CancellationToken.None);
+        }
         BalanceReport.Write(run.Terminal.Out, state, moves, isDetailed: run.IsDryRun);
         if (run.IsDryRun) return ExitCode.Ok;
         if (moves.Length > 0) run.Confirm($"This changes the replicas of {HumanText.FormatCount(moves.Length, "partition")}.");
@@ -97,6 +102,7 @@ internal sealed class BalanceCommand : FriendlyCommand
             TopicPartition[] left = [.. from partition in replicas where partition.Value.Contains(id) select partition.Key];
             if (left.Length > 0)
                 throw new CommandFailedException($"Broker {id} still has replicas: {Sentences.List(left)}.\nRun the same command again.");
+            await HiddenTopics.EnsureNoneAsync(cluster.Admin, id, stop);
         }
     }
 

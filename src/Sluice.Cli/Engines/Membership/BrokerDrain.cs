@@ -28,6 +28,7 @@ internal sealed class BrokerDrain(IAdminClient admin, int brokerId)
         ClusterDescription cluster = await admin.DescribeClusterAsync(stop);
         DemotedBrokers before = await _demotions.ReadAsync(stop);
         if (Find(cluster) is null) throw NoSuchBroker(cluster);
+        await HiddenTopics.EnsureNoneAsync(admin, brokerId, stop);
         if (!before.Drained.Contains(brokerId))
         {
             if (DrainRules.IsLastBroker(brokerId, cluster, before))

@@ -103,6 +103,7 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
             await Task.Delay(SpreadMs, stop);
             node = await CheckAsync(stop);
             if (node.Partitions.Count > 0) continue;
+            if (node.IsServing(nodeId)) await HiddenTopics.EnsureNoneAsync(admin, nodeId, stop);
             reporter.Say($"Broker {nodeId} has no replicas.");
             return node;
         }

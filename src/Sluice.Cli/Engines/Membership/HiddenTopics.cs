@@ -1,0 +1,47 @@
+using Sluice.Inspection;
+
+namespace Sluice.Cli.Engines.Membership;
+
+/// <summary>
+/// Metadata silently leaves out the topics that a user may not describe, so a broker can seem idle while it has their only replicas.
+/// Its log directories name them all the same.
+/// </summary>
+internal static class HiddenTopics
+{
+    private static readonly TimeSpan BrokerPatience = TimeSpan.FromSeconds(3);
+
+    /// <summary>Throws if the broker has replicas of such topics. A broker that doesn't list its replicas proves nothing.</summary>
+    public static async Task EnsureNoneAsync(IAdminClient admin, int brokerId, CancellationToken stop)
+    {
+        string[] stored = await ListStoredAsync(admin, brokerId, stop);
+        if (stored.Length == 0) return;
+        var topics = await admin.DescribeTopicsAsync(stored, stop);
+        string[] hidden = [.. from topic in topics where topic.Error is { IsAuthorizationFailure: true } select topic.Item];
+        if (hidden.Length == 0) return;
+        throw new CommandFailedException($"Broker {brokerId} has replicas of topics that you may not describe: {Sentences.List(hidden)}.\n"
+            + "Don't stop it. Run the same command as a user who may describe all topics.")
+        {
+            Code = ExitCode.NotAuthorized,
+        };
+    }
+
+    private static async Task<string[]> ListStoredAsync(IAdminClient admin, int brokerId, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(BrokerPatience);
+        try
+        {
+            ClusterDescription cluster = await admin.DescribeClusterAsync(limit.Token);
+            if (!cluster.Brokers.Any(broker => broker.Id == brokerId && !broker.IsFenced)) return [];
+            var described = await admin.DescribeLogDirectoriesAsync([brokerId], limit.Token);
+            IEnumerable<string> topics =
+                from directory in described[0].Value ?? [] from replica in directory.Replicas select replica.Partition.Topic;
+            return [.. topics.Distinct()];
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+            return [];
+        }
+    }
+}
