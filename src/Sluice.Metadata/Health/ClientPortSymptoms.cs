@@ -17,7 +17,7 @@ internal static class ClientPortSymptoms
         {
             var closedPorts = listener.GroupBy(static probe => probe.Link.NodeId)
                 .Where(static port => port.All(static probe => probe.Link.SilentMs >= HealthLimits.SuspectMs)).ToArray();
-            int closedSinceReached = closedPorts.Count(static port => port.Any(static probe => probe.Link.WasReached));
+            int closedSinceReached = closedPorts.Count(port => port.Any(probe => probe.Link.WasReached && !survey.IsFull(probe.Link)));
             foreach (var port in closedPorts)
             {
                 NodeVitalsLink longest = port.Select(static probe => probe.Link).MaxBy(static link => link.SilentMs)!;

@@ -106,15 +106,15 @@ internal static class LinkSymptoms
 
     /// <summary>
     /// Removes the links of the most accused node. One bad link accuses its ends equally. Every node must then choose the same end, and
-    /// keep to it. A node that nobody reaches must not lead. Otherwise either end will do, so the choice falls on the end that is demoted
-    /// already, else on one that is not the active controller, else on the end that doesn't respond.
+    /// keep to it while the link heals in one direction first: the end that is demoted already, else one that no broker reaches, else one
+    /// that is not the active controller, else the end that doesn't respond.
     /// </summary>
     private static (int Culprit, List<BadLink> Explained) TakeCulprit(HealthSurvey survey, List<BadLink> links)
     {
         int culprit = links.SelectMany(static link => new[] { link.From, link.To }).Distinct()
             .OrderByDescending(id => links.Where(link => link.Touches(id)).Select(link => link.OtherEnd(id)).Distinct().Count())
-            .ThenByDescending(id => IsOnlyClosedInbound(survey, links, id))
             .ThenByDescending(survey.Demoted.Contains)
+            .ThenByDescending(id => IsOnlyClosedInbound(survey, links, id))
             .ThenBy(id => id == survey.ActiveController)
             .ThenByDescending(id => links.Exists(link => link.To == id))
             .ThenByDescending(static id => id)

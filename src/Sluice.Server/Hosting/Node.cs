@@ -124,7 +124,7 @@ public sealed class Node : INode
         if (_settings.IsController)
             ControllerLifecycle.Start(_parts.Metadata, _settings, _parts.Lifecycle.IncarnationId, _endpoints, _seams.Log);
         _parts.Lifecycle.Start(_endpoints);
-        _parts.Vitals.Start(_parts.Network.Loops, _parts.Network.Acceptor.Pauses);
+        _parts.StartVitals();
     }
 
     /// <inheritdoc/>
@@ -184,8 +184,7 @@ public sealed class Node : INode
     {
         _parts.ShrinkHeap(image); // no client is connected yet
         _state = NodeState.Running;
-        _parts.Network.StartAccepting();
-        _parts.Vitals.OnServing();
+        _parts.StartServing();
 
         // These do not start earlier, because leaderships would have to wait for their work on the logs.
         _parts.Housekeeping.Start();

@@ -55,6 +55,7 @@ internal static class NodeMetadata
             Settings = view.Current.Settings,
             Scheduler = seams.Scheduler,
             Transport = seams.Transport,
+            Buffers = new BufferPool(),
             Security = security,
             View = view,
             Metadata = metadata,

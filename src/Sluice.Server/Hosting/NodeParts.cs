@@ -38,10 +38,7 @@ internal sealed class NodeParts
         (_settings, _seams) = (settings, seams);
         Security = new NodeSecurity(settings, seams, directories.ClusterId);
         View = CreateView(directories, events);
-        foreach (LogDirectory directory in directories.Data)
-        {
-            _flushers.Add(directory, new LogFlusher(seams.Scheduler, seams.Io, directory, RequestFlush, events.OnLaneFailed));
-        }
+        AddFlushers(directories, events);
         DirectoryLanes = new DirectoryLanes(
             seams.Scheduler, directories.Data, NodeNetwork.CountLoops(settings, seams), settings.Disk.AppendsByLane, events.OnLaneFailed);
         Housekeeping = NodeBackground.CreateHousekeeping(settings, seams, directories, events, this);
@@ -158,6 +155,15 @@ internal sealed class NodeParts
         Ends = Ends,
     };
 
+    public void StartVitals() => Vitals.Start(Network.Loops, Network.Acceptor.Pauses);
+
+    /// <summary>Lets clients in, and from now on sends them away if the broker may have been replaced.</summary>
+    public void StartServing()
+    {
+        Network.StartAccepting();
+        Vitals.OnServing();
+    }
+
     /// <summary>Requests a flush of everything the partition has appended so far.</summary>
     public void RequestFlush(Partition partition)
     {
@@ -194,6 +200,12 @@ internal sealed class NodeParts
 
     private PublishedView CreateView(LogDirectories directories, NodeEvents events) => new(
         BrokerView.AtStart(_settings, _seams, directories.ClusterId, events.OnLaneFailed) with { Certificates = Security.Certificates });
+
+    private void AddFlushers(LogDirectories directories, NodeEvents events)
+    {
+        foreach (LogDirectory directory in directories.Data)
+            _flushers.Add(directory, new LogFlusher(_seams.Scheduler, _seams.Io, directory, RequestFlush, events.OnLaneFailed));
+    }
 
     private void UseLoops()
     {

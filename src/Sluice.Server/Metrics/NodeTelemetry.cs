@@ -1,7 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
-using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Authentication;
@@ -52,7 +51,7 @@ public sealed class NodeTelemetry
     {
         NodeState.Starting => "The node is starting: it replays the metadata and registers.",
         NodeState.Recovery => "The node is starting: it opens its logs, and recovers them if necessary.",
-        NodeState.Running when FindOwnStall() is { } stall => stall.Cause,
+        NodeState.Running when _view.Current.Standing.FindOwnStall(_view.Current.NodeId) is { } stall => stall,
         NodeState.Running when Broker is null => _metadata.HasLeader ? null : "This node hears from no leader of the quorum.",
         NodeState.Running when !Broker.Lifecycle.IsRegisteredIn(_view.Current.Image) =>
             "The broker was unregistered, or another process has taken its id.",
@@ -119,17 +118,6 @@ public sealed class NodeTelemetry
         _metadata.Lane.Post(lane => reading.OnRead(MetadataReading.Of(_metadata, lane)));
         Broker?.Groups.Read((loop, groups) => Broker.ShareStates.Read(loop, groups, reading.OnRead));
         return reading;
-    }
-
-    /// <summary>
-    /// Only what a node sees of itself makes it unready. If a closed port did, an orchestrator that routes only to ready nodes would keep
-    /// that port closed for ever.
-    /// </summary>
-    private NodeFinding? FindOwnStall()
-    {
-        BrokerView view = _view.Current;
-        return view.Standing.Findings.FirstOrDefault(finding => finding.NodeId == view.NodeId
-            && finding.Kind is NodeFinding.NodeIsolated or NodeFinding.DiskStalled or NodeFinding.NodeStalled);
     }
 
     private NodeReading ReadNow(BrokerView view)

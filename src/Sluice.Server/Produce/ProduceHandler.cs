@@ -66,11 +66,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
         return false;
     }
 
-    /// <summary>
-    /// Timestamps in the future are refused for good, so the later of the two clocks counts. When all clocks jump ahead together, as after
-    /// a laptop's sleep, the majority's time is known only with the next probes.
-    /// </summary>
-    private long TimeForTimestamps(Lane lane) => Math.Max(lane.NowMs, seams.Standing.AgreedTimeMs(lane.Now, lane.NowMs));
+    private long TimeForTimestamps(Lane lane) => seams.Standing.TimestampTimeMs(lane.Now, lane.NowMs);
 
     /// <summary>With an error in place of this, later batches of the producer could overtake those of the request.</summary>
     private static void CloseForMemory(ProduceOperation operation)

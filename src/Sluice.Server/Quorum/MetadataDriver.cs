@@ -2,7 +2,6 @@ using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Metadata.Controller;
-using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
@@ -169,12 +168,6 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         if (Lane.TryPost(new Submission(this, work))) return true;
         work.OnFinished!();
         return false;
-    }
-
-    /// <summary>Lets the controller act on this node's verdict, if it is the active one. Can be called from any lane.</summary>
-    public void OnHealthVerdict(HealthVerdict verdict)
-    {
-        if (LeaderId == _services.Settings.NodeId) _tasks.Demotions.Submit(verdict);
     }
 
     /// <summary>Lets another voter lead the quorum. Only for the metadata lane.</summary>

@@ -16,6 +16,7 @@ internal sealed class NodeStanding
     private long _agreedLeadMs = Unknown;
     private long _earliestLeadMs = Unknown;
     private volatile bool _isRefusingClients;
+    private volatile bool _isClockWrong;
     private volatile NodeFinding[] _findings = [];
 
     /// <summary>True while the node may have been replaced, so that clients must go to other brokers.</summary>
@@ -23,6 +24,13 @@ internal sealed class NodeStanding
     {
         get => _isRefusingClients;
         set => _isRefusingClients = value;
+    }
+
+    /// <summary>True if this node's wall clock has disagreed with the majority in several probes in a row.</summary>
+    public bool IsClockWrong
+    {
+        get => _isClockWrong;
+        set => _isClockWrong = value;
     }
 
     /// <summary>The sick nodes of the cluster, as this node sees them.</summary>
@@ -63,6 +71,20 @@ internal sealed class NodeStanding
     /// client's: by a clock that is behind, honest timestamps lie in the future, and what is stored now would soon expire elsewhere.
     /// </summary>
     public long AgreedTimeMs(Instant now, long nowMs) => Correct(now, nowMs, AgreedLeadMs);
+
+    /// <summary>
+    /// Returns the time with which producers' timestamps are compared. Timestamps in the future are refused for good. So until it is known
+    /// whether this clock alone has jumped, or all have as after a laptop's sleep, the later of the two times counts.
+    /// </summary>
+    public long TimestampTimeMs(Instant now, long nowMs) =>
+        IsClockWrong ? AgreedTimeMs(now, nowMs) : Math.Max(nowMs, AgreedTimeMs(now, nowMs));
+
+    /// <summary>
+    /// Returns why the node is not ready by its own findings, or null. Only what it sees of itself counts. If a closed port did, an
+    /// orchestrator that routes only to ready nodes would keep that port closed for ever.
+    /// </summary>
+    public string? FindOwnStall(int nodeId) => _findings.FirstOrDefault(finding => finding.NodeId == nodeId
+        && finding.Kind is NodeFinding.NodeIsolated or NodeFinding.DiskStalled or NodeFinding.NodeStalled)?.Cause;
 
     private static long Correct(Instant now, long nowMs, long? leadMs)
     {

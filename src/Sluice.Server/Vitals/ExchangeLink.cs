@@ -124,6 +124,7 @@ internal sealed class ExchangeLink(
         {
             HasEnded = connection.IsRefused && !_hasHung;
             _wasLateInTick = true;
+            if (HasEnded) ClockLeadMs = null;
 
             // A link to a broker begins again with its registration. Until then, the silence counts against the broker.
             if (HasEnded && Target.Kind == LinkKind.Controller) OnEnded();

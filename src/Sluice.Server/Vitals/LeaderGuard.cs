@@ -17,7 +17,8 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
     private const int StaleTicks = 2;
 
     private (TopicsImage Topics, HashSet<int> Brokers)? _partners;
-    private bool _wasDeposed;
+    private (bool HasLostRoles, bool IsRefusing) _before;
+    private Instant _ownLogAppliedAt;
 
     /// <summary>Why the broker refuses its clients, or null if it serves them.</summary>
     public NodeFinding? Refusal { get; private set; }
@@ -43,7 +44,8 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
 
         List<PeerContact> brokers = ContactsOf(LinkKind.Broker);
         List<PeerContact> voters = ContactsOf(LinkKind.Controller);
-        if (services.Metadata.Voters.Find(NodeId) is not null) voters.Add(new PeerContact(NodeId, now, IsSilent: false));
+        if (view.Image.Provenance.Offset >= services.Metadata.Image.Provenance.Offset) _ownLogAppliedAt = now;
+        if (services.Metadata.Voters.Find(NodeId) is not null) voters.Add(new PeerContact(NodeId, _ownLogAppliedAt, IsSilent: false));
 
         // A leader that is about to lose its roles would acknowledge records that its successor never gets.
         bool isLeaving = brokers.Count > 0 && (IsSuspected || view.Demoted.Contains(NodeId));
@@ -58,22 +60,23 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
         services.Standing.IsRefusingClients = Refusal is not null;
 
         bool hasLostRoles = view.Demoted.Sick.Contains(NodeId) || !view.Image.Cluster.IsAlive(NodeId);
-        ReleaseClients(isDeposed: Refusal is not null || (isOn && hasLostRoles));
+        ReleaseClients(isOn && hasLostRoles, isRefusing: Refusal is not null, isDrained: isOn && knowsDemotion);
     }
 
     /// <summary>
     /// A broker that knows of its demotion tells new requests where to go. But requests that wait behind a slow disk, a bad link or a loop
     /// that hangs would get that answer late or never.
     /// </summary>
-    private void ReleaseClients(bool isDeposed)
+    private void ReleaseClients(bool hasLostRoles, bool isRefusing, bool isDrained)
     {
+        bool isNews = (hasLostRoles && !_before.HasLostRoles) || (isRefusing && !_before.IsRefusing);
+        _before = (hasLostRoles, isRefusing);
         foreach ((ProcessorLoop loop, LanePulse pulse) in loops)
         {
             loop.IsStalled = pulse.StalledMs >= HealthLimits.SuspectMs;
-            if (isDeposed && !_wasDeposed) loop.Lane.Post(_ => loop.CloseWaiting(CloseReason.Replaced));
-            if (isDeposed && loop.IsStalled) loop.Sockets.HangUp();
+            if (isNews) loop.Lane.Post(_ => loop.CloseWaiting(CloseReason.Replaced));
+            if (loop.IsStalled && (hasLostRoles || isRefusing || isDrained)) loop.Sockets.HangUp();
         }
-        _wasDeposed = isDeposed;
     }
 
     private List<PeerContact> ContactsOf(LinkKind kind) =>

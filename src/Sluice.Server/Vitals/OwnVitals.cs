@@ -11,10 +11,14 @@ namespace Sluice.Server.Vitals;
 /// <summary>Measures this node's disks, lanes and clock. Owned by the vitals lane.</summary>
 internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadOnlyList<LanePulse> loops, ListenerPauses? pauses)
 {
+    /// <summary>When all clocks jump together, each node seems to be the only one until it has probed the others again.</summary>
+    private const int WrongClockTicks = 3;
+
     private readonly DiskMeter _disks = new(services.Io);
     private readonly LanePulse _metadata = new(services.Metadata.Lane, services.Scheduler.Time);
     private readonly Dictionary<string, (long PausedMs, Instant FullUntil)> _pauses = [];
     private TickWindow _busyTicks;
+    private int _wrongClockTicks;
 
     /// <summary>Takes the measures of one tick, which has come <paramref name="tickDelayMs"/> late.</summary>
     public NodeVitals Measure(MetadataImage image, long tickDelayMs, Lane lane)
@@ -25,13 +29,17 @@ internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadO
         _busyTicks.AddMany(tickDelayMs / HealthLimits.TickMs);
         _busyTicks.Add(tickDelayMs >= HealthLimits.LateMs / 3 || loops.Any(static loop => loop.WasBusy));
 
+        long clockOffsetMs = CompareClocks(lane.Now, lane.NowMs);
+        _wrongClockTicks = clockOffsetMs == 0 ? 0 : Math.Min(_wrongClockTicks + 1, WrongClockTicks);
+        services.Standing.IsClockWrong = _wrongClockTicks == WrongClockTicks;
+
         LanePulse? slowest = loops.MaxBy(static loop => loop.StalledMs);
         var vitals = new NodeVitals
         {
             NodeId = services.Settings.NodeId,
             MetadataOffset = image.Provenance.Offset,
             IsRefusingClients = services.Standing.IsRefusingClients,
-            ClockOffsetMs = CompareClocks(lane.Now, lane.NowMs),
+            ClockOffsetMs = services.Standing.IsClockWrong ? clockOffsetMs : 0,
             BusyPercent = _busyTicks.Percent,
             StalledLane = slowest?.StalledMs > 0 ? slowest.Lane.Name : "",
             StalledLaneMs = slowest?.StalledMs ?? 0,
@@ -61,7 +69,7 @@ internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadO
         // A clock that has jumped can't outvote the time that was agreed before. A node whose last peer was removed follows its own.
         bool hasPeers = links.Exchanges.Any(static link => !link.IsUnsupported);
         standing.AgreedLeadMs = hasPeers ? ClockVote.FindMajority(leadsMs) ?? standing.AgreedLeadMs : null;
-        standing.EarliestLeadMs = leadsMs.Length > 1 ? leadsMs.Min() : null;
+        if (leadsMs.Length > 1 || !hasPeers) standing.EarliestLeadMs = hasPeers ? leadsMs.Min() : null;
         return standing.AgreedLeadMs is { } agreedMs && !ClockVote.Agree(ownLeadMs, agreedMs) ? ownLeadMs - agreedMs : 0;
     }
 

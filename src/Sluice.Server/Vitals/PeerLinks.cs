@@ -1,4 +1,3 @@
-using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
@@ -14,7 +13,6 @@ internal sealed class PeerLinks(VitalsServices services, Lane lane, Func<byte[]>
     private const int RequestTimeoutMs = 5_000;
     private const int MaxResponseBytes = 4 << 20;
 
-    private readonly BufferPool _buffers = new();
     private List<Link> _links = [];
 
     /// <summary>The addresses that have responded, by node and listener. This outlasts a restart of the peer.</summary>
@@ -87,6 +85,6 @@ internal sealed class PeerLinks(VitalsServices services, Lane lane, Func<byte[]>
             MaxResponseBytes = MaxResponseBytes,
             Security = target.Kind == LinkKind.Controller ? services.Security.ToControllers : services.Security.ToBrokers,
         };
-        return new PeerConnection(services.Transport, lane, target.Host, target.Port, settings, _buffers);
+        return new PeerConnection(services.Transport, lane, target.Host, target.Port, settings, services.Buffers);
     }
 }

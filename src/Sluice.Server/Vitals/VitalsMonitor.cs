@@ -105,7 +105,7 @@ internal sealed class VitalsMonitor : ILaneOwner
         HealthVerdict verdict = HealthVerdict.Judge(Survey(image));
         _guard?.IsSuspected = verdict.Stopping.Contains(own.NodeId);
         _guard?.Check(lane.Now);
-        _services.Metadata.OnHealthVerdict(verdict);
+        if (verdict.Survey.ActiveController == own.NodeId) _services.Metadata.Tasks.Demotions.Submit(verdict);
         Publish(verdict, lane.Now);
     }
 

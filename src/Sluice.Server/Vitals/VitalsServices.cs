@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Server.Network.Authentication;
@@ -17,6 +18,9 @@ internal sealed record VitalsServices
     public required IScheduler Scheduler { get; init; }
 
     public required ITransport Transport { get; init; }
+
+    /// <summary>Memory for the responses to probes.</summary>
+    public required BufferPool Buffers { get; init; }
 
     public required NodeSecurity Security { get; init; }
 

@@ -53,6 +53,7 @@ internal sealed class ControllerTasks
         ];
     }
 
+    /// <summary>Unlike the rest, this may be used from any lane.</summary>
     public DemotionTask Demotions { get; }
 
     public void Begin(Lane lane)

@@ -291,7 +291,7 @@ public sealed class SickNodeTests
     }
 
     [Fact]
-    public void Records_are_taken_right_after_all_clocks_have_jumped_ahead()
+    public void A_jump_of_all_clocks_refuses_no_records_and_accuses_no_node()
     {
         var cluster = new SickCluster();
         SteppedClient client = cluster.Sick.Connect();
@@ -300,6 +300,8 @@ public sealed class SickNodeTests
         byte[] batch = Batches.Of(new RecordBatchSettings(), cluster.Nodes.NowMs, "a");
 
         Assert.Equal(0, client.Produce(SickCluster.Topic, cluster.PartitionLedBy(cluster.Sick), batch).ErrorCode);
+        cluster.RunFor(5_000);
+        Assert.DoesNotContain(cluster.Nodes.Log.Lines, line => line.Contains("Health:", StringComparison.Ordinal));
     }
 
     [Fact]
