@@ -52,7 +52,8 @@ internal sealed class HealthyRun(OutageCluster cluster)
             new Thread(() =>
             {
                 while (!end.IsCancellationRequested) Thread.SpinWait(10_000);
-            }) { IsBackground = true }.Start();
+            })
+            { IsBackground = true }.Start();
         }
     }
 

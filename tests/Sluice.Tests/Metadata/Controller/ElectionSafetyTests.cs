@@ -70,7 +70,8 @@ public sealed class ElectionSafetyTests
     {
         PartitionImage before = Partition(leader: 1, isr, elr: "", replicas: "1234") with
         {
-            AddingReplicas = Brokers(adding), RemovingReplicas = Brokers(removing),
+            AddingReplicas = Brokers(adding),
+            RemovingReplicas = Brokers(removing),
         };
 
         Assert.Equal(replicas, string.Concat(Change(before, static _ => { }).Replicas));
