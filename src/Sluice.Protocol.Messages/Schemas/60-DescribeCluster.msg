@@ -33,4 +33,4 @@ response DescribeCluster key 60 v0-2 flexible v0+
     MetadataOffset  int64  # of the responder's newest image
     IsFenced        bool   # the prober, in that image
     IsDemoted       bool
-    Vitals          bytes
+    Vitals          bytes?  =null

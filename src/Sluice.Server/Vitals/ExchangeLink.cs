@@ -151,7 +151,7 @@ internal sealed class ExchangeLink(
         (SaysFenced, SaysDemoted) = (response.Probe.IsFenced, response.Probe.IsDemoted);
         _latest = (sentAt, response.Probe.MetadataOffset);
         _oldestUnapplied ??= _latest;
-        onAnswered(response.Probe.Vitals);
+        onAnswered(response.Probe.Vitals ?? []);
     }
 
     /// <summary>

@@ -60,7 +60,9 @@ public sealed class GoldenMessageTests
     public void Every_version_of_every_schema_has_a_golden_message()
     {
         var covered = GoldenVector.All.Select(vector => (vector.Name, vector.Version)).ToHashSet();
-        foreach (MessageInfo info in MessageCatalog.All)
+
+        // Apache Kafka has no vitals. VitalsCodecTests has their bytes.
+        foreach (MessageInfo info in MessageCatalog.All.Where(info => info.Name != nameof(NodeVitals)))
         {
             for (short version = info.LowestVersion; version <= info.HighestVersion; version++)
                 Assert.Contains((info.Name, version), covered);
