@@ -133,7 +133,11 @@ internal static class SettingsLoader
     private static ServerProperties Parse(string path, byte[] content)
     {
         var properties = ServerProperties.FromFile(content, path);
-        NodeFolder.Around(path)?.Anchor(properties);
+        if (NodeFolder.Around(path) is { } folder)
+        {
+            folder.Anchor(properties);
+            GrowingCluster.AdoptOlderFolder(properties);
+        }
         if (properties.All.Count == 0 || properties.HasKnownSetting) return properties;
         throw new CommandFailedException($"{path} has none of Kafka's settings. Is it the right file?");
     }

@@ -121,6 +121,10 @@ internal static class TopicCreation
         int replicationFactor = topic.ReplicationFactor == -1
             ? (int)view.Layers.Long("default.replication.factor")
             : topic.ReplicationFactor;
+
+        // The factor of an internal topic is a default too, but from the file of the broker that asks.
+        if (topic.ReplicationFactor == -1 || TopicNames.IsInternal(topic.Name))
+            replicationFactor = ReplicationGrowth.RaiseDefault(view, replicationFactor);
         return PartitionCreation.Place(view, 0, count, replicationFactor, random, partitions);
     }
 

@@ -70,7 +70,7 @@ public sealed partial class PartitionLeader
     public InSyncReplicas InSync { get; } = new();
 
     /// <summary>The number of in-sync replicas that are necessary to commit records (KIP-966).</summary>
-    public int EffectiveMinIsr => Math.Min(MinInSyncReplicas, _assignment.Replicas.Length);
+    public int EffectiveMinIsr => Math.Min(MinInSyncReplicas, _assignment.MaxRequiredInSync);
 
     /// <summary>
     /// False if there are too few in-sync replicas to commit records. It is stored, because each append asks, and with thousands of

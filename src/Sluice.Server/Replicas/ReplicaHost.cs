@@ -300,7 +300,11 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
 
     private static PartitionAssignment Assignment(PartitionImage state) =>
         new(state.LeaderEpoch, state.PartitionEpoch, [.. state.Replicas], [.. state.Isr],
-            state.LeaderRecoveryState == LeaderRecoveryState.Recovering);
+            state.LeaderRecoveryState == LeaderRecoveryState.Recovering)
+        {
+            AddingCount = state.AddingReplicas.Length,
+            HasEligibleLeaders = !state.EligibleLeaderReplicas.IsEmpty,
+        };
 
     /// <summary>
     /// True if a replica that could not get a log before can have an empty one now, because others have its records. That is so when they

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Sluice.Metadata;
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Controller;
 
 namespace Sluice.Server.Settings;
 
@@ -15,9 +16,12 @@ public sealed record TopicDefaults
     private TopicDefaults(SettingReader settings)
     {
         AutoCreate = settings.Boolean("auto.create.topics.enable");
+
+        // In a growing cluster, the controller chooses the factor, and a minimum of 1 must not outlast the cluster's.
+        bool grows = settings.Boolean(ReplicationGrowth.EnableSetting);
         _others = new TopicShape(
             settings.IsSet("num.partitions") ? settings.Int("num.partitions") : -1,
-            settings.IsSet("default.replication.factor") ? settings.Int("default.replication.factor") : -1, NoConfigs);
+            settings.IsSet("default.replication.factor") && !grows ? settings.Int("default.replication.factor") : -1, NoConfigs);
         _internal = new Dictionary<string, TopicShape>(StringComparer.Ordinal)
         {
             [InternalTopics.Offsets] = new(
@@ -38,6 +42,7 @@ public sealed record TopicDefaults
                     ("min.insync.replicas", settings.Int("share.coordinator.state.topic.min.isr")),
                     ("segment.bytes", settings.Int("share.coordinator.state.topic.segment.bytes")))),
         };
+        if (grows) _internal = _internal.ToDictionary(static topic => topic.Key, static topic => InheritMinimum(topic.Value));
     }
 
     /// <summary><c>auto.create.topics.enable</c>.</summary>
@@ -47,6 +52,9 @@ public sealed record TopicDefaults
     public TopicShape ShapeOf(string topic) => _internal.GetValueOrDefault(topic, _others);
 
     internal static TopicDefaults Read(SettingReader settings) => new(settings);
+
+    private static TopicShape InheritMinimum(TopicShape shape) =>
+        shape with { Configs = shape.Configs.Where(static config => config is not ("min.insync.replicas", "1")).ToDictionary() };
 
     private static Dictionary<string, string> Configs(params (string Name, object Value)[] configs) =>
         configs.ToDictionary(config => config.Name, config => Convert.ToString(config.Value, CultureInfo.InvariantCulture)!);

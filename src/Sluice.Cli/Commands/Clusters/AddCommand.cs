@@ -45,6 +45,7 @@ internal sealed class AddCommand : FriendlyCommand
             UpdateLogins(run, folder, string.Join(',', existing.Concat(places).Select(static place => place.ClientAddress)));
         }
         run.Print(FolderOptions.ToTable(folder, nodes, "--join"));
+        if (GrowingCluster.Advise(existing.Length, existing.Length + nodes.Length) is { } advice) run.Warn(advice);
         return run.Finish(run.IsDryRun
             ? "Would write these folders."
             : "Copy each folder to its machine, and start it there. Later starts need no flag.");

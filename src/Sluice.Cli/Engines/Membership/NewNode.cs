@@ -39,6 +39,7 @@ internal sealed record NewNode(int Id, NodePlace Place, bool IsController)
             ["transaction.state.log.min.isr"] = inSync,
             ["share.coordinator.state.topic.replication.factor"] = replicas,
             ["share.coordinator.state.topic.min.isr"] = inSync,
+            [GrowingCluster.Setting] = nodes < 3 ? "true" : "false",
             ["sluice.balance.enable"] = "true",
             ["sluice.quorum.founding.needs.all"] = "true",
 

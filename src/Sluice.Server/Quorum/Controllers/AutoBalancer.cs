@@ -17,6 +17,7 @@ internal sealed class AutoBalancer(MetadataDriver driver, MetadataServices servi
     public void Turn(Lane lane)
     {
         if (driver.Active?.Controller.Balance is not { } balance) return;
+        driver.TryAppend(ReplicationGrowth.Advance(driver.Active.Controller.View));
         driver.TryAppend(balance.Advance(lane.Now));
         Log(balance.Status);
         if (_isPlanning || !balance.IsEnabled) return;

@@ -16,6 +16,21 @@ public sealed class PartitionLeaderTests
         Assert.Equal(10, leader.HighWatermark);
     }
 
+    [Theory]
+    [InlineData(2, false, true)]
+    [InlineData(2, true, false)]
+    [InlineData(1, false, false)]
+    [InlineData(0, false, false)]
+    public void Replicas_that_a_move_adds_are_not_required_in_sync_unless_one_is_eligible(int adding, bool hasEligible, bool commits)
+    {
+        PartitionLeader leader = Lead([1], [1]);
+        leader.MinInSyncReplicas = 2;
+
+        leader.Update(new PartitionAssignment(0, 1, [1, 2, 3], [1], false) { AddingCount = adding, HasEligibleLeaders = hasEligible }, T0);
+
+        Assert.Equal((commits, commits), (leader.HasEnoughInSync, leader.OnAppended(10, T0)));
+    }
+
     [Fact]
     public void With_flush_before_ack_the_high_watermark_waits_for_the_flush()
     {

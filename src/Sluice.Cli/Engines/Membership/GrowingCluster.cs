@@ -1,0 +1,34 @@
+using Sluice.Metadata.Controller;
+using Sluice.Server.Settings;
+
+namespace Sluice.Cli.Engines.Membership;
+
+/// <summary>What the folders and commands of a cluster from <c>init</c> add to <see cref="ReplicationGrowth"/>.</summary>
+internal static class GrowingCluster
+{
+    public const string Setting = ReplicationGrowth.EnableSetting;
+
+    private static readonly string[] Factors =
+    [
+        "default.replication.factor", "offsets.topic.replication.factor", "transaction.state.log.replication.factor",
+        "share.coordinator.state.topic.replication.factor",
+    ];
+
+    /// <summary>Release 0.3.0 wrote no such setting. Its folders for one or two nodes are known by their replication factors.</summary>
+    public static void AdoptOlderFolder(ServerProperties properties)
+    {
+        if (properties.All.Any(static setting => setting.Name == Setting)) return;
+        RawSetting[] factors = [.. properties.All.Where(static setting => Factors.Contains(setting.Name))];
+        bool isUnchanged = factors.Length == Factors.Length && factors.All(factor => factor.Value == factors[0].Value);
+        if (isUnchanged && factors[0].Value is "1" or "2") properties.Set(Setting, "true", factors[0].Origin);
+    }
+
+    /// <summary>Returns what to do about the existing topics when brokers are added, or null if there were enough before.</summary>
+    public static string? Advise(int brokersBefore, int brokersAfter)
+    {
+        if (brokersBefore >= ReplicationGrowth.FullFactor) return null;
+        int factor = Math.Min(brokersAfter, ReplicationGrowth.FullFactor);
+        return "Existing topics keep their replication factor, also those of groups and transactions. When the new nodes run, raise it:\n"
+            + $"sluice topic alter --all --replicas {factor}";
+    }
+}
