@@ -62,7 +62,7 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
                 output.Warn("This node waits for a running cluster. If the cluster has never run, stop the node, "
                     + $"empty {string.Join(", ", settings.Disk.AllDirs)}, and start it with --new-cluster.");
             }
-            if (settings.IsController) _quorumEntry = new QuorumEntry(settings);
+            if (QuorumEntry.IsNeeded(settings)) _quorumEntry = new QuorumEntry(settings);
         }
         else if (start != FirstStart.Refuse)
         {

@@ -19,7 +19,7 @@ internal static class FolderStorage
             FormatRequest request = start switch
             {
                 FirstStart.Join => folder.ReadJoining(),
-                FirstStart.NewCluster when folder.MayFound => folder.ReadFounding(),
+                FirstStart.NewCluster when folder.MayFound => folder.ReadFounding(settings.NodeId),
                 _ => throw new CommandFailedException(Advise(folder, metadata)),
             };
             DevelopmentStorage.CreateFormatter(settings).Format(request, TextWriter.Null);

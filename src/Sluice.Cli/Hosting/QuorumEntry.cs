@@ -1,12 +1,16 @@
+using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Clients;
+using Sluice.Cli.Support.Terminals;
+using Sluice.Metadata.Voters;
 using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Cli.Hosting;
 
 /// <summary>
-/// Makes a controller from <c>cluster init</c> or <c>cluster add</c> a voter, in the place of its former disk if it had one. That happens
-/// once after each start. With <c>controller.quorum.auto.join.enable</c>, the node would also undo <c>cluster remove</c>.
+/// Makes a controller from <c>cluster init</c> or <c>cluster add</c> a voter where the active controller doesn't choose the voters, as in a
+/// cluster of release 0.3.0. The node takes the place of its former disk, or a free one. That happens once after each start. With
+/// <c>controller.quorum.auto.join.enable</c>, the node would also undo <c>cluster remove</c>.
 /// </summary>
 internal sealed class QuorumEntry(BrokerSettings settings)
 {
@@ -14,6 +18,15 @@ internal sealed class QuorumEntry(BrokerSettings settings)
 
     private readonly Uuid _directoryId =
         LogDirectoryIdentity.Read(Machine.Disk(settings), settings.Disk.MetadataLogDir)!.DirectoryId!.Value;
+
+    private IEnumerable<NodeEndpoint> Endpoints =>
+        from listener in settings.Listeners.Advertised
+        where settings.Listeners.IsController(listener.Name)
+        select new NodeEndpoint(listener.Name, listener.Host, listener.Port);
+
+    /// <summary>The active controller promotes only nodes that are also brokers.</summary>
+    public static bool IsNeeded(BrokerSettings settings) =>
+        settings.IsController && (settings.Roles == ProcessRoles.Controller || settings.Long(VoterRule.Setting) == 0);
 
     public async Task JoinAsync(NodeOutput output)
     {
@@ -34,21 +47,18 @@ internal sealed class QuorumEntry(BrokerSettings settings)
         }
     }
 
-    /// <returns>False if the node was a voter already.</returns>
+    /// <returns>False if the node was a voter already, or is not to make itself one.</returns>
     private async Task<bool> TryAddAsync()
     {
         await using KafkaClient client = CreateClient();
         MetadataQuorum quorum = await client.Admin.DescribeMetadataQuorumAsync();
-        if (quorum.Voters.FirstOrDefault(voter => voter.Id == settings.NodeId) is { } known)
-        {
-            if (known.DirectoryId == _directoryId) return false;
-            await client.Admin.RemoveVoterAsync(known.Id, known.DirectoryId);
-        }
-        IEnumerable<NodeEndpoint> endpoints =
-            from listener in settings.Listeners.Advertised
-            where settings.Listeners.IsController(listener.Name)
-            select new NodeEndpoint(listener.Name, listener.Host, listener.Port);
-        await client.Admin.AddVoterAsync(settings.NodeId, _directoryId, endpoints);
+        QuorumNode? known = quorum.Voters.FirstOrDefault(voter => voter.Id == settings.NodeId);
+        if (known is null ? quorum.Voters.Count >= VoterRule.MaxVoters : known.DirectoryId == _directoryId) return false;
+        bool isManaged = settings.Roles.HasFlag(ProcessRoles.Broker)
+            && VoterSurvey.IsManagedBy(await client.Admin.DescribeConfigAsync(ConfigTarget.Broker(quorum.LeaderId)));
+        if (isManaged) return false;
+        if (known is not null) await client.Admin.RemoveVoterAsync(known.Id, known.DirectoryId);
+        await client.Admin.AddVoterAsync(settings.NodeId, _directoryId, Endpoints);
         return true;
     }
 
@@ -58,8 +68,12 @@ internal sealed class QuorumEntry(BrokerSettings settings)
         foreach (RawSetting setting in settings.Properties.All)
         {
             if (setting.Name.Split('.') is ["ssl", "keystore" or "truststore" or "key", ..]) properties.Set(setting.Name, setting.Value);
-            if (setting.Name == "controller.quorum.bootstrap.servers") properties.Set("bootstrap.controllers", setting.Value);
         }
+
+        // The servers in the file may all be gone. This node knows the present ones by now.
+        IEnumerable<string> servers = Endpoints.Take(1).Select(static own => HumanText.FormatAddress(own.Host, own.Port))
+            .Union(settings.Quorum.BootstrapServers.Select(static server => HumanText.FormatAddress(server.Host, server.Port)));
+        properties.Set("bootstrap.controllers", string.Join(',', servers));
         return properties.Set("security.protocol", "SSL").CreateClient<ClientConfig>(Output.Nowhere);
     }
 }

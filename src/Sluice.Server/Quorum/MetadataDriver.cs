@@ -56,7 +56,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         };
         _snapshotSchedule = new SnapshotSchedule(services, log, _committed, node, TellRaft);
         Lane = services.Scheduler.Create(new LaneSettings("metadata"), this, services.Transport, OnFault);
-        _tasks = new ControllerTasks(this, services);
+        _tasks = new ControllerTasks(this, _raft, services);
         var addresses = new QuorumAddresses(services.Settings, () => node.Membership.Voters);
         if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses, Counters));
         _remote = new RemoteController(services, Lane, node, addresses, Decide);

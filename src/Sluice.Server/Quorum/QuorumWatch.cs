@@ -76,6 +76,7 @@ internal sealed class QuorumWatch
         string ids = string.Join(", ", keys.Select(static key => key.Id));
         if (before is not null || !IsAlone) _services.Log.VotersChanged(ids);
         QuorumSettings quorum = _services.Settings.Quorum;
+        if (quorum.AreVotersManaged) return;
         if (IsAlone && before is null && quorum.BootstrapServers.Count > 1) _services.Log.OnlyVoter(quorum.BootstrapServers.Count);
         if (_services.Settings.IsController && !quorum.JoinsAutomatically && !voters.Contains(Self) && voters.Find(Self.Id) is { } former)
             _services.Log.VoterHasOtherDirectory(Self.Id, former.Key.DirectoryId);

@@ -66,6 +66,14 @@ internal sealed class RaftDriver
     /// <inheritdoc cref="RaftPeers.Describe"/>
     public string DescribePeers() => _peers?.Describe() ?? "";
 
+    /// <summary>Tells a controller that may not know any voter that this node leads, as the raft node tells the voters.</summary>
+    public void AnnounceLeader(int to, IReadOnlyList<VoterEndpoint> endpoints)
+    {
+        if (!Node.IsActiveLeader) return;
+        var begin = new RaftMessage.BeginEpoch(Node.Epoch, Node.Settings.Local, new ReplicaKey(to, Uuid.Zero));
+        _peers?.Announce(begin with { Endpoints = Node.Settings.Endpoints }, to, endpoints);
+    }
+
     /// <summary>Passes a message of another member to the raft node, which replies now or later.</summary>
     public void Receive(RaftMessage message, int from, RaftCaller caller, Lane lane)
     {

@@ -66,6 +66,11 @@ internal sealed class RaftPeers(
         });
     }
 
+    /// <summary>Sends the leader's announcement to a node that need not be a voter. Its answer is that it begins to fetch.</summary>
+    public void Announce(RaftMessage.BeginEpoch begin, int to, IReadOnlyList<VoterEndpoint> endpoints) =>
+        Find(to, isFetch: false, addresses.Find(to) ?? addresses.Choose(endpoints))
+            ?.Send(QuorumEpochMessages.CreateRequest(begin, services.ClusterId, static _ => { }));
+
     /// <summary>Asks the leader for a piece of a snapshot. <paramref name="onPiece"/> gets null if there is none.</summary>
     public void FetchSnapshot(RaftMessage.FetchSnapshot message, int leader, Action<SnapshotPiece?> onPiece)
     {

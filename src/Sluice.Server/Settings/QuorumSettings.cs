@@ -1,3 +1,5 @@
+using Sluice.Metadata.Voters;
+
 namespace Sluice.Server.Settings;
 
 /// <summary>The metadata quorum and its log.</summary>
@@ -14,6 +16,9 @@ public sealed record QuorumSettings
 
     /// <inheritdoc cref="OwnSettings.FoundingNeedsAll"/>
     public bool FoundingNeedsAll { get; init; }
+
+    /// <summary>True if the file lets the active controller choose the voters. The settings of the cluster may say otherwise.</summary>
+    internal bool AreVotersManaged { get; init; }
 
     /// <summary><c>controller.quorum.election.timeout.ms</c>.</summary>
     public required int ElectionTimeoutMs { get; init; }
@@ -59,6 +64,7 @@ public sealed record QuorumSettings
             BootstrapServers = Parse(settings, "controller.quorum.bootstrap.servers", "{host}:{port}", QuorumVoter.TryParseServer),
             JoinsAutomatically = settings.Boolean("controller.quorum.auto.join.enable"),
             FoundingNeedsAll = settings.Boolean(OwnSettings.FoundingNeedsAll),
+            AreVotersManaged = settings.Boolean(VoterRule.Setting),
             ElectionTimeoutMs = settings.Int("controller.quorum.election.timeout.ms"),
             ElectionBackoffMaxMs = settings.Int("controller.quorum.election.backoff.max.ms"),
             FetchTimeoutMs = settings.Int("controller.quorum.fetch.timeout.ms"),

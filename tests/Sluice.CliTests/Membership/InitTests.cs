@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
 using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Hosting;
@@ -117,14 +118,47 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
-    public void New_nodes_get_new_ids_and_are_controllers_until_there_are_five() => Assert.Equal(
-        [(8, true), (9, false)],
-        NewNode.Plan(NodePlace.ParseAll(["a", "b"], []), lastId: 7, controllers: 4).Select(static node => (node.Id, node.IsController)));
+    public void The_first_voters_are_spread_over_the_racks_and_the_other_nodes_can_replace_them()
+    {
+        ProgramResult result = Run("init 1.test/a 2.test/a 3.test/a 4.test/b 5.test/b 6.test/b 7.test/c 8.test/c 9.test/c");
+
+        Assert.Contains("The first voters are 1, 2, 4, 5, 7.", result.ToString(), StringComparison.Ordinal);
+        Assert.Equal(5, new NodeFolder(_folder["c/node-7"]).ReadFounding(7).InitialControllers!.Split(',').Length);
+        Assert.True(new NodeFolder(_folder["c/node-3"]).ReadFounding(3).NoInitialControllers);
+        Assert.True(Load("c/node-3").IsController);
+        Assert.False(QuorumEntry.IsNeeded(Load("c/node-3")));
+    }
+
+    [Fact]
+    public void A_node_that_has_left_gets_no_certificate_and_nobody_gets_its_id_or_its_address()
+    {
+        Run("init a.test b.test c.test");
+        var folder = new ClusterFolder(_folder["c"]);
+
+        folder.Forget(3);
+
+        Assert.DoesNotContain("c.test", Run("renew").Out, StringComparison.Ordinal);
+        Assert.Equal(3, folder.ReadLastId());
+        Assert.Equal(["a.test", "b.test"], Load("c/node-1").Quorum.BootstrapServers.Select(static server => server.Host));
+    }
+
+    [Fact]
+    public void A_folder_of_a_node_that_is_only_a_broker_can_get_the_controller_role()
+    {
+        Run("init a.test");
+        string file = _folder["c/node-1/server.properties"], whole = File.ReadAllText(file);
+        File.WriteAllText(file, Regex.Replace(whole, ",controller|,CONTROLLER://.*", ""));
+        Assert.False(Load("c/node-1").IsController);
+
+        for (int time = 0; time < 2; time++) new NodeFolder(_folder["c/node-1"]).AddControllerRole(NodePlace.Parse("a.test"));
+
+        Assert.Equal(whole, File.ReadAllText(file));
+    }
 
     [Fact]
     public void A_machine_that_is_added_twice_keeps_its_id() => Assert.Equal(
         [5, 4],
-        from node in NewNode.Plan(NodePlace.ParseAll(["a", "b"], []), lastId: 4, controllers: 3)
+        from node in NewNode.Plan(NodePlace.ParseAll(["a", "b"], []), lastId: 4)
         select node.KeepEarlierId([new(4, NodePlace.Parse("b"))]).Id);
 
     [Fact]
@@ -144,7 +178,7 @@ public sealed class InitTests : IDisposable
         Run("init a.test b.test");
         Directory.Delete(_folder["c/node-2"], recursive: true);
 
-        new ClusterFolder(_folder["c"]).Add(NewNode.Plan([NodePlace.Parse("d.test")], lastId: 2, controllers: 1), ["a.test:9093"]);
+        new ClusterFolder(_folder["c"]).Add(NewNode.Plan([NodePlace.Parse("d.test")], lastId: 2), ["a.test:9093"]);
 
         Assert.Equal(["a.test", "d.test"], Load("c/node-1").Quorum.BootstrapServers.Select(static server => server.Host));
     }

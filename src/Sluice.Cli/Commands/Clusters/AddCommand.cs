@@ -1,4 +1,3 @@
-using Sluice.Cli.Commands.Contexts;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Clients;
@@ -20,29 +19,33 @@ internal sealed class AddCommand : FriendlyCommand
         Add(Shared.BootstrapServer);
         Add(Shared.CommandConfig);
         Add(Shared.ClientSettings);
-        Remarks = "New nodes are also controllers until there are five. No other node needs a change or a restart.";
+        Remarks = "The controller makes new nodes voters where the quorum needs them. No other node needs a change or a restart.";
         Examples = [new("Prepare two more machines", "sluice cluster add kafka4 kafka5")];
     }
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
         ClusterFolder folder = _options.Open(run);
-        (ClusterDescription cluster, MetadataQuorum quorum) = await DescribeAsync(run, folder);
+        ChosenCluster chosen = ChooseCluster(run, folder);
+        await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(run.Terminal);
+        ClusterDescription cluster = await client.Admin.DescribeClusterAsync();
+        if (cluster.Id != folder.ClusterId)
+            throw new CommandFailedException($"{chosen.Address} is the cluster {cluster.Id}, but the folder is for {folder.ClusterId}.");
+        MetadataQuorum quorum = await client.Admin.DescribeMetadataQuorumAsync();
         NodePlace[] existing = [.. cluster.Brokers.Select(static broker => new NodePlace(broker.Host, broker.Port, broker.Rack))];
         NodePlace[] places = NodePlace.ParseAll(run.Get(_options.Hosts), existing);
         await HostLookup.WarnOfUnknownAsync(run.Terminal, places.Select(static place => place.Host));
         SortedDictionary<int, NodePlace> written = folder.ReadNodes();
         int[] members = [.. cluster.Brokers.Select(static broker => broker.Id), .. quorum.Voters.Select(static voter => voter.Id)];
         var absent = written.ExceptBy(members, static node => node.Key);
-        int lastId = members.Concat(written.Keys).Max();
-        NewNode[] nodes = [.. NewNode.Plan(places, lastId, quorum.Voters.Count).Select(node => node.KeepEarlierId(absent))];
+        NewNode[] nodes = [.. NewNode.Plan(places, members.Append(folder.ReadLastId()).Max()).Select(node => node.KeepEarlierId(absent))];
         if (!run.IsDryRun)
         {
             // The cluster runs, so a folder that is copied again from here must not found it again.
             foreach (int id in written.Keys) folder.FolderOf(id).ForbidFounding();
-            IEnumerable<NodeEndpoint> controllers = quorum.Voters.SelectMany(static voter => voter.Endpoints.Take(1));
-            folder.Add(nodes, controllers.Select(static endpoint => HumanText.FormatAddress(endpoint.Host, endpoint.Port)));
-            UpdateLogins(run, folder, string.Join(',', existing.Concat(places).Select(static place => place.ClientAddress)));
+            await new VoterAdoption(client.Admin, folder, run).RunAsync(cluster, quorum);
+            folder.Add(nodes, ListControllers(quorum, written.IntersectBy(members, static node => node.Key)));
+            BootstrapLists.Replace(run, folder, existing.Concat(places).Select(static place => place.ClientAddress));
         }
         run.Print(FolderOptions.ToTable(folder, nodes, "--join"));
         if (GrowingCluster.Advise(existing.Length, existing.Length + nodes.Length) is { } advice) run.Warn(advice);
@@ -51,29 +54,18 @@ internal sealed class AddCommand : FriendlyCommand
             : "Copy each folder to its machine, and start it there. Later starts need no flag.");
     }
 
-    private static async Task<(ClusterDescription, MetadataQuorum)> DescribeAsync(CommandRun run, ClusterFolder folder)
+    private static ChosenCluster ChooseCluster(CommandRun run, ClusterFolder folder)
     {
         ClientProperties login = run.ReadClientFlags();
         string? origin = login.Values.ContainsKey(ChosenCluster.AddressSetting) ? null : folder.LoginFile;
         foreach ((string name, string value) in folder.ReadLogin()) login.SetDefault(name, value);
         login.SetDefault(ChosenCluster.AddressSetting, ChosenCluster.DefaultAddress);
-        var chosen = new ChosenCluster(login, origin) { Waits = run.Terminal.Waits };
-        await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(run.Terminal);
-        ClusterDescription cluster = await client.Admin.DescribeClusterAsync();
-        return cluster.Id == folder.ClusterId
-            ? (cluster, await client.Admin.DescribeMetadataQuorumAsync())
-            : throw new CommandFailedException($"{chosen.Address} is the cluster {cluster.Id}, but the folder is for {folder.ClusterId}.");
+        return new ChosenCluster(login, origin) { Waits = run.Terminal.Waits };
     }
 
-    /// <summary>The login and its contexts must still find the cluster when all of its first nodes have been replaced.</summary>
-    private static void UpdateLogins(CommandRun run, ClusterFolder folder, string addresses)
-    {
-        Dictionary<string, string> old = folder.ReadLogin(), login = new(old) { [ChosenCluster.AddressSetting] = addresses };
-        folder.WriteLogin(login);
-        var contexts = new ContextStore(run.Terminal.GetVariable);
-        foreach (string name in contexts.List())
-        {
-            if (contexts.Read(name).ToHashSet().SetEquals(old)) contexts.Write(name, login);
-        }
-    }
+    /// <summary>A controller that doesn't vote also names the leader, and may be the last one that is left of these.</summary>
+    private static IEnumerable<string> ListControllers(MetadataQuorum quorum, IEnumerable<KeyValuePair<int, NodePlace>> members) =>
+        quorum.Voters.SelectMany(static voter => voter.Endpoints.Take(1))
+            .Select(static endpoint => HumanText.FormatAddress(endpoint.Host, endpoint.Port))
+            .Union(members.Select(static node => node.Value.ControllerAddress));
 }

@@ -10,7 +10,7 @@ internal sealed class ClusterQuorum : FriendlyCommand
     public ClusterQuorum()
         : base("quorum", "Shows the controllers, and how far each node has read the metadata.", SharedFlags.Cluster | SharedFlags.Output)
     {
-        Remarks = "The leader and the followers are the controllers that vote. Observers, such as brokers, only read.";
+        Remarks = "The leader and the followers are the controllers that vote. Observers are brokers and other controllers, and only read.";
         Examples = [new("See which controller leads", "sluice cluster quorum")];
     }
 

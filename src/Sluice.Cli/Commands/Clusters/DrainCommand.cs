@@ -43,7 +43,9 @@ internal sealed class DrainCommand : FriendlyCommand
             () => $"broker {id} to be drained", findCause: () => Task.FromResult(drain.Status));
         try
         {
-            return Report(run, id, await drain.DrainAsync(limit.Token));
+            ILookup<DrainState, TopicPartition> staying = await drain.DrainAsync(limit.Token);
+            await SayIfVoterAsync(run, client.Admin, id, stop);
+            return Report(run, id, staying);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -57,6 +59,22 @@ internal sealed class DrainCommand : FriendlyCommand
         catch (KafkaException e) when (Failures.Explain(e) is { } failure)
         {
             throw new CommandFailedException($"{failure.Message}\n{await drain.UndoAsync()}") { Code = failure.Code };
+        }
+    }
+
+    /// <summary>A drained node keeps its vote. The drain is done by now, so it must not fail here.</summary>
+    private static async Task SayIfVoterAsync(CommandRun run, IAdminClient admin, int id, CancellationToken stop)
+    {
+        try
+        {
+            VoterOutlook outlook = await RollCall.ReadVotersAsync(admin, stop);
+            if (outlook.DescribeStop(id) is not { } role) return;
+            if (outlook.CountSpareWithout(id) < 0) run.Warn(role);
+            else run.Say(role);
+        }
+        catch (KafkaException e)
+        {
+            run.Warn($"The controller quorum may need node {id}. Ask 'sluice cluster may-stop {id}' before you stop it. {e.Error.Reason}");
         }
     }
 

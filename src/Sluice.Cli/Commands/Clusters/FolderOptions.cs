@@ -28,14 +28,24 @@ internal sealed class FolderOptions
         foreach (NewNode node in nodes)
         {
             string path = folder.FolderOf(node.Id).Location;
-            table.Add(node.Id, node.Place.ClientAddress, node.IsController ? "broker,controller" : "broker", path,
-                $"sluice server {Path.GetFileName(path)} {flag}");
+            table.Add(node.Id, node.Place.ClientAddress, "broker,controller", path, $"sluice server {Path.GetFileName(path)} {flag}");
         }
         return table;
     }
 
     public string ReadPath(CommandRun run) =>
         (run.Get(Folder) ?? DefaultFolder) is [_, ..] path ? path : throw CommandFailedException.Usage("The name of the folder is empty.");
+
+    /// <summary>Returns the folder of a cluster. Without <c>--dir</c>, it is null unless the default folder is that one.</summary>
+    public ClusterFolder? FindFor(CommandRun run, string? clusterId)
+    {
+        if (run.Get(Folder) is null)
+            return new ClusterFolder(DefaultFolder) is { Exists: true } own && own.ClusterId == clusterId ? own : null;
+        ClusterFolder folder = Open(run);
+        return folder.ClusterId == clusterId
+            ? folder
+            : throw new CommandFailedException($"This is the cluster {clusterId}, but {ReadPath(run)} is for {folder.ClusterId}.");
+    }
 
     public ClusterFolder Open(CommandRun run) => new ClusterFolder(ReadPath(run)) is { Exists: true } folder
         ? folder

@@ -29,7 +29,8 @@ internal sealed class InitCommand : FriendlyCommand
         Add(_options.Folder);
         Add(_name);
         Add(_overrides);
-        Remarks = "It connects to nothing. The first five nodes are also controllers. Nodes reach each other on the two ports behind PORT.";
+        Remarks = "It connects to nothing. Nodes reach each other on the two ports behind PORT.\n"
+            + "All nodes are brokers and controllers. Three or five of them vote, spread over the racks, also as machines come and go.";
         Examples =
         [
             new("Prepare three machines", "sluice cluster init kafka1 kafka2 kafka3"),
@@ -39,7 +40,7 @@ internal sealed class InitCommand : FriendlyCommand
 
     protected override Task<int> RunAsync(CommandRun run)
     {
-        NewNode[] nodes = NewNode.Plan(NodePlace.ParseAll(run.Get(_options.Hosts), existing: []), lastId: 0, controllers: 0);
+        NewNode[] nodes = NewNode.Plan(NodePlace.ParseAll(run.Get(_options.Hosts), existing: []), lastId: 0);
         Dictionary<string, string> shared = ChooseSettings(run, nodes);
         string path = _options.ReadPath(run);
         if (Path.Exists(path) && (File.Exists(path) || Directory.EnumerateFileSystemEntries(path).Any()))
@@ -48,11 +49,15 @@ internal sealed class InitCommand : FriendlyCommand
         var contexts = new ContextStore(run.Terminal.GetVariable);
         if (File.Exists(contexts.GetPath(name)))
             throw new CommandFailedException($"The context \"{name}\" exists already.\nChoose another one with --name, or delete it.");
+        int racks = nodes.Select(static node => node.Place.Rack).Distinct().Count();
         if (nodes.Length < 3) run.Warn("A cluster needs three nodes to survive the loss of one.");
+        else if (racks == 2) run.Warn("A cluster needs three racks to survive the loss of any one. Of two, one has most of the voters.");
 
         var folder = new ClusterFolder(path);
         if (!run.IsDryRun) folder.Create(nodes, shared);
         run.Print(FolderOptions.ToTable(folder, nodes, "--new-cluster"));
+        NewNode[] voters = NewNode.ChooseFirstVoters(nodes);
+        if (voters.Length < nodes.Length) run.Say($"The first voters are {string.Join(", ", voters.Select(static voter => voter.Id))}.");
         if (run.IsDryRun) return Task.FromResult(run.Finish($"Would write {path} and the context \"{name}\"."));
         run.Say("Copy each node's folder to its machine, and start it there. Later starts need no flag.\n"
             + $"Keep {path} secret and safe: it has the authority's key, and the administrator's login in {folder.LoginFile}.\n"

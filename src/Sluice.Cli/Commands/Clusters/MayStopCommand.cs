@@ -69,6 +69,7 @@ internal sealed class MayStopCommand : FriendlyCommand
             List<StopRisk> risks = StopRisk.Find(node);
             bool isFinal = !run.Get(_wait) || risks.TrueForAll(static risk => risk.IsLasting);
             if (isFinal && await HiddenTopics.FindDoubtAsync(client.Admin, node.Id, stop) is { } doubt) run.Warn(doubt);
+            if (risks.Count == 0 && node.Outlook.DescribeStop(node.Id) is { } role) run.Say(role);
             return risks;
         }
         catch (Exception e) when (run.Get(_wait) && Failures.Explain(e) is { Code: ExitCode.Unreachable } failure)

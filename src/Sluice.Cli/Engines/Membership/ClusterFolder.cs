@@ -11,7 +11,8 @@ namespace Sluice.Cli.Engines.Membership;
 
 /// <summary>
 /// What the administrator of a cluster keeps: the authority, the login, the settings that nodes share, and a <see cref="NodeFolder"/> for
-/// each node. <c>cluster.properties</c> has <c>cluster.id</c>, and <c>ID=PLACE</c> for every node that ever got a folder.
+/// each node. <c>cluster.properties</c> has <c>cluster.id</c>, <c>ID=PLACE</c> for each node that has got a folder, and
+/// <c>removed.ID=PLACE</c> once it has left, so that its id is not used again.
 /// </summary>
 internal sealed class ClusterFolder(string path)
 {
@@ -22,6 +23,8 @@ internal sealed class ClusterFolder(string path)
     private const string LoginName = "admin.properties";
     private const string AuthorityKeyName = "ca-key.pem";
     private const string ClusterIdKey = "cluster.id";
+    private const string RemovedPrefix = "removed.";
+    private const string IndexComment = "The cluster, and each node that has got a folder.";
 
     private readonly PrivateFolder _files = new(path);
 
@@ -57,6 +60,13 @@ internal sealed class ClusterFolder(string path)
         return nodes;
     }
 
+    public bool HasSharedSetting(string name) => _files.ReadSettings(SharedName).ContainsKey(name);
+
+    /// <summary>Returns the highest id that a node has ever had, or 0.</summary>
+    public int ReadLastId() => _files.ReadSettings(IndexName).Keys
+        .Select(static key => key.StartsWith(RemovedPrefix, StringComparison.Ordinal) ? key[RemovedPrefix.Length..] : key)
+        .Max(static key => int.TryParse(key, CultureInfo.InvariantCulture, out int id) ? id : 0);
+
     public Dictionary<string, string> ReadLogin() => _files.ReadSettings(LoginName);
 
     public void WriteLogin(Dictionary<string, string> login) =>
@@ -82,7 +92,7 @@ internal sealed class ClusterFolder(string path)
         });
         Add(nodes, controllers: []);
         string voters = string.Join(
-            ',', from node in nodes where node.IsController select $"{node.Id}@{node.Place.ControllerAddress}:{NewId()}");
+            ',', from node in NewNode.ChooseFirstVoters(nodes) select $"{node.Id}@{node.Place.ControllerAddress}:{NewId()}");
         string administrator = FormatCredential(password);
         foreach (NewNode node in nodes) FolderOf(node.Id).AllowFounding(voters, administrator);
     }
@@ -92,7 +102,7 @@ internal sealed class ClusterFolder(string path)
     /// <param name="controllers">The addresses of the controllers that the cluster has already.</param>
     public void Add(NewNode[] nodes, IEnumerable<string> controllers)
     {
-        string[] all = [.. controllers, .. from node in nodes where node.IsController select node.Place.ControllerAddress];
+        string[] all = [.. controllers, .. nodes.Select(static node => node.Place.ControllerAddress)];
         foreach (int id in ReadNodes().Keys) FolderOf(id).UpdateControllers(all);
         Dictionary<string, string> index = _files.ReadSettings(IndexName);
         foreach (NewNode node in nodes)
@@ -104,7 +114,20 @@ internal sealed class ClusterFolder(string path)
             folder.WriteIdentity(ClusterId);
             index[$"{node.Id}"] = node.Place.ToString();
         }
-        _files.Write(IndexName, PrivateFolder.Format(index, "The cluster, and each node that has got a folder."));
+        _files.Write(IndexName, PrivateFolder.Format(index, IndexComment));
+    }
+
+    /// <summary>Forgets a node that has left the cluster. Its folder stays, because it may have data.</summary>
+    /// <param name="nodeId">One of <see cref="ReadNodes"/>.</param>
+    public void Forget(int nodeId)
+    {
+        SortedDictionary<int, NodePlace> nodes = ReadNodes();
+        nodes.Remove(nodeId, out NodePlace? place);
+        foreach (int id in nodes.Keys) FolderOf(id).ForgetController(place!.ControllerAddress);
+        Dictionary<string, string> index = _files.ReadSettings(IndexName);
+        index.Remove($"{nodeId}");
+        index[$"{RemovedPrefix}{nodeId}"] = place!.ToString();
+        _files.Write(IndexName, PrivateFolder.Format(index, IndexComment));
     }
 
     public void IssueCertificate(int nodeId, NodePlace place)

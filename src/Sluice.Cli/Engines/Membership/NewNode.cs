@@ -1,22 +1,24 @@
+using Sluice.Metadata.Voters;
+
 namespace Sluice.Cli.Engines.Membership;
 
-/// <summary>A broker that gets a folder from <c>cluster init</c> or <c>cluster add</c>.</summary>
-internal sealed record NewNode(int Id, NodePlace Place, bool IsController)
+/// <summary>A node that gets a folder from <c>cluster init</c> or <c>cluster add</c>. It has both roles, so it may vote.</summary>
+internal sealed record NewNode(int Id, NodePlace Place)
 {
     /// <summary>The subject of every node's certificate, so that a new node needs no change of the others.</summary>
     public const string Subject = "CN=sluice-node";
 
     public const string Administrator = "admin";
 
-    /// <summary>Five survive the loss of two. More would only slow down the quorum.</summary>
-    private const int MaxControllers = 5;
-
-    /// <summary>Gives the places their ids and roles.</summary>
+    /// <summary>Gives the places their ids.</summary>
     /// <param name="places">Where the new nodes run.</param>
     /// <param name="lastId">The highest id that was ever used. No other place gets an old one, whose node may still run.</param>
-    /// <param name="controllers">How many controllers the cluster has.</param>
-    public static NewNode[] Plan(IEnumerable<NodePlace> places, int lastId, int controllers) =>
-        [.. places.Select((place, index) => new NewNode(lastId + 1 + index, place, controllers + index < MaxControllers))];
+    public static NewNode[] Plan(IEnumerable<NodePlace> places, int lastId) =>
+        [.. places.Select((place, index) => new NewNode(lastId + 1 + index, place))];
+
+    /// <summary>Returns those of the nodes of a cluster that vote when it begins.</summary>
+    public static NewNode[] ChooseFirstVoters(IReadOnlyCollection<NewNode> nodes) =>
+        [.. nodes.IntersectBy(VoterRule.ChooseFirst(nodes.Select(static node => (node.Id, node.Place.Rack))), static node => node.Id)];
 
     /// <summary>Takes the id that its address has got before, if any, so that adding a machine twice makes one node.</summary>
     /// <param name="absent">The nodes that have got folders, but are not in the cluster.</param>
@@ -42,6 +44,7 @@ internal sealed record NewNode(int Id, NodePlace Place, bool IsController)
             [GrowingCluster.Setting] = nodes < 3 ? "true" : "false",
             ["sluice.balance.enable"] = "true",
             ["sluice.quorum.founding.needs.all"] = "true",
+            [VoterRule.Setting] = "true",
 
             // A person may need more than Kafka's minute to get to the next machine.
             ["initial.broker.registration.timeout.ms"] = "3600000",
@@ -53,10 +56,10 @@ internal sealed record NewNode(int Id, NodePlace Place, bool IsController)
     public string FormatSettings(IEnumerable<string> controllers) => $"""
         # Relative paths of log directories and certificates begin in this folder.
         node.id={Id}
-        process.roles={(IsController ? "broker,controller" : "broker")}{(Place.Rack is null ? "" : $"\nbroker.rack={Place.Rack}")}
+        process.roles=broker,controller{(Place.Rack is null ? "" : $"\nbroker.rack={Place.Rack}")}
         controller.quorum.bootstrap.servers={string.Join(',', controllers)}
 
-        listeners={FormatListeners(Place.IsLoopback ? Place : Place with { Host = "" })}
+        listeners={FormatListeners(Place.Bound)}
         advertised.listeners={FormatListeners(Place)}
         inter.broker.listener.name=BROKERS
         controller.listener.names=CONTROLLER
@@ -77,6 +80,6 @@ internal sealed record NewNode(int Id, NodePlace Place, bool IsController)
 
         """;
 
-    private string FormatListeners(NodePlace at) =>
-        $"CLIENTS://{at.ClientAddress},BROKERS://{at.BrokerAddress}{(IsController ? $",CONTROLLER://{at.ControllerAddress}" : "")}";
+    private static string FormatListeners(NodePlace at) =>
+        $"CLIENTS://{at.ClientAddress},BROKERS://{at.BrokerAddress},CONTROLLER://{at.ControllerAddress}";
 }

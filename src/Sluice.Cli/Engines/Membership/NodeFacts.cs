@@ -21,6 +21,9 @@ internal sealed record NodeFacts(int Id, ClusterDescription Cluster, MetadataQuo
     /// <summary>The voters that don't follow the leader.</summary>
     public IReadOnlyList<int> SilentVoters { get; init; } = [];
 
+    /// <summary>The voters, and who could replace them.</summary>
+    public VoterOutlook Outlook { get; init; } = new([], IsManaged: false);
+
     public QuorumNode? Voter => Quorum.Voters.FirstOrDefault(voter => voter.Id == Id);
 
     public bool IsRegistered => Cluster.Brokers.Any(broker => broker.Id == Id);

@@ -19,6 +19,7 @@ internal sealed class NodeFolder(string path)
     private const string ClusterIdKey = "cluster.id";
     private const string ControllersKey = "initial.controllers";
     private const string UserKey = "scram.user";
+    private const string ServersKey = "controller.quorum.bootstrap.servers";
 
     public string Location => path;
 
@@ -35,16 +36,24 @@ internal sealed class NodeFolder(string path)
     public void WriteIdentity(string clusterId) =>
         Files.Write(IdentityName, PrivateFolder.Format([new(ClusterIdKey, clusterId)], "The cluster that this node belongs to."));
 
-    /// <summary>With a new disk, a node finds its cluster only through this line, and its first controllers may all be gone.</summary>
-    public void UpdateControllers(IEnumerable<string> addresses)
+    /// <summary>A node that has never run finds its cluster only through this line, and the first controllers may all be gone.</summary>
+    public void UpdateControllers(IEnumerable<string> addresses) => ChangeList(ServersKey, _ => addresses);
+
+    /// <summary>The last address stays, because no node starts without one.</summary>
+    public void ForgetController(string address) =>
+        ChangeList(ServersKey, old => old.Except([address]).DefaultIfEmpty(address));
+
+    /// <summary>Lets a node vote that release 0.3.0 has made only a broker.</summary>
+    public void AddControllerRole(NodePlace place)
     {
-        const string Start = "controller.quorum.bootstrap.servers=";
-        if (!File.Exists(Files[SettingsName])) return;
-        IEnumerable<string> lines =
-            from line in InputFile.ReadText(Files[SettingsName]).Split('\n')
-            let isWhole = line.StartsWith(Start, StringComparison.Ordinal) && !line.TrimEnd().EndsWith('\\')
-            select isWhole ? Start + string.Join(',', addresses) : line;
-        Files.Write(SettingsName, string.Join('\n', lines));
+        ChangeList("process.roles", static roles => roles.Union(["controller"]));
+        AddListener("listeners", place.Bound);
+        AddListener("advertised.listeners", place);
+
+        void AddListener(string key, NodePlace at) => ChangeList(key, listeners =>
+            Array.Exists(listeners, static listener => listener.StartsWith("CONTROLLER:", StringComparison.Ordinal))
+                ? listeners
+                : [.. listeners, $"CONTROLLER://{at.ControllerAddress}"]);
     }
 
     public void AllowFounding(string controllers, string scramUser) => Files.Write(FoundingName, PrivateFolder.Format(
@@ -59,12 +68,16 @@ internal sealed class NodeFolder(string path)
     public FormatRequest ReadJoining() =>
         new() { ClusterId = Files.ReadSetting(IdentityName, ClusterIdKey), NoInitialControllers = true, IgnoreFormatted = true };
 
-    public FormatRequest ReadFounding() => ReadJoining() with
+    /// <summary>A node that is not one of the first voters joins them, like one that is added later.</summary>
+    public FormatRequest ReadFounding(int nodeId)
     {
-        NoInitialControllers = false,
-        InitialControllers = Files.ReadSetting(FoundingName, ControllersKey),
-        ScramUsers = [Files.ReadSetting(FoundingName, UserKey)],
-    };
+        string voters = Files.ReadSetting(FoundingName, ControllersKey);
+        if (!$",{voters}".Contains($",{nodeId}@", StringComparison.Ordinal)) return ReadJoining();
+        return ReadJoining() with
+        {
+            NoInitialControllers = false, InitialControllers = voters, ScramUsers = [Files.ReadSetting(FoundingName, UserKey)],
+        };
+    }
 
     /// <summary>Lets the relative paths of directories and stores begin here, instead of in the current directory.</summary>
     public void Anchor(ServerProperties properties)
@@ -85,5 +98,17 @@ internal sealed class NodeFolder(string path)
         }
 
         string Resolve(string value) => value is "" or ['$', '{', ..] ? value : Path.Combine(Path.GetFullPath(path), value);
+    }
+
+    /// <summary>Changes a setting that is a list, unless somebody has spread it over several lines. Comments and order stay.</summary>
+    private void ChangeList(string key, Func<string[], IEnumerable<string>> change)
+    {
+        if (!File.Exists(Files[SettingsName])) return;
+        string start = $"{key}=";
+        IEnumerable<string> lines =
+            from line in InputFile.ReadText(Files[SettingsName]).Split('\n')
+            let isWhole = line.StartsWith(start, StringComparison.Ordinal) && !line.TrimEnd().EndsWith('\\')
+            select isWhole ? start + string.Join(',', change(line[start.Length..].Split(',', StringSplitOptions.TrimEntries))) : line;
+        Files.Write(SettingsName, string.Join('\n', lines));
     }
 }

@@ -25,6 +25,9 @@ internal sealed partial record NodePlace(string Host, int Port, string? Rack)
 
     public bool IsLoopback => Host == "localhost" || (IPAddress.TryParse(Host, out IPAddress? address) && IPAddress.IsLoopback(address));
 
+    /// <summary>Where the node listens: on all addresses of its machine, unless it is only for that machine.</summary>
+    public NodePlace Bound => IsLoopback ? this : this with { Host = "" };
+
     /// <summary>Reads the places of new nodes, and throws if they don't fit each other or the nodes that are there.</summary>
     public static NodePlace[] ParseAll(IEnumerable<string> texts, IReadOnlyList<NodePlace> existing)
     {

@@ -44,23 +44,27 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
 
     public async Task RunAsync(NodeFacts node, long bytesPerSecond, CancellationToken stop)
     {
+        var handover = new VoterHandover(admin, nodeId, reporter);
+        bool wasVoter = node.Voter is not null;
         if (node.IsBroker) node = await EmptyAsync(node, bytesPerSecond, stop);
         else node = await CheckAsync(stop); // the user may have taken long to agree
         await ForgetDrainAsync(stop);
-        if (node.Voter is { } voter)
-        {
-            await admin.RemoveVoterAsync(nodeId, voter.DirectoryId, stop);
-            reporter.Say($"Took node {nodeId} out of the quorum.");
-        }
+        await handover.RunAsync(node, stop);
         if (node.IsRegistered)
         {
             await admin.UnregisterBrokerAsync(nodeId, stop);
             reporter.Say($"Unregistered broker {nodeId}.");
         }
         await UnregisterControllerAsync(stop);
+        NodeFacts without = await ConfirmGoneAsync(node, stop);
+        if (wasVoter || node.Voter is not null) await handover.ReportAsync(without, stop);
+    }
+
+    private async Task<NodeFacts> ConfirmGoneAsync(NodeFacts node, CancellationToken stop)
+    {
         using IDisposable waiting = reporter.WaitFor($"the cluster to confirm that node {nodeId} is gone");
         await Task.Delay(node.IsRunning ? ReturnMs : SpreadMs, stop);
-        if (!(await RollCall.ReadAsync(admin, nodeId, stop)).IsMember) return;
+        if (await RollCall.ReadAsync(admin, nodeId, stop) is { IsMember: false } without) return without;
         throw new CommandFailedException($"Node {nodeId} was emptied, but has joined again.\nStop it, and run the same command again.")
         {
             Code = ExitCode.PartlyDone,

@@ -12,7 +12,7 @@ internal static class RemovalRules
     {
         if (node.Voter is not { } voter) return null;
         int left = node.Quorum.Voters.Count - 1;
-        if (left == 0) return "It is the only controller. Add another one first.";
+        if (left == 0) return node.Outlook.PredictWithout(node.Id).Length > 0 ? null : "It is the only controller. Add another one first.";
         if (voter.DirectoryId.IsZero)
         {
             return "The controllers are fixed by controller.quorum.voters. Raise kraft.version to 1 with kafka-features first, "

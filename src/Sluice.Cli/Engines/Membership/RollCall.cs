@@ -20,10 +20,18 @@ internal static class RollCall
         (MetadataQuorum quorum, int[] silentVoters) = await AskVotersAsync(admin, stop);
         ClusterDescription cluster = await admin.DescribeClusterAsync(stop);
         StorageHealth answers = await AskBrokersAsync(admin, cluster, stop);
-        return new NodeFacts(nodeId, cluster, quorum, await ReadPartitionsAsync(admin, nodeId, stop))
+        var facts = new NodeFacts(nodeId, cluster, quorum, await ReadPartitionsAsync(admin, nodeId, stop))
         {
             SilentBrokers = answers.Unread, SilentVoters = silentVoters, SickBrokers = await FindSickAsync(admin, cluster, stop),
         };
+        return facts with { Outlook = await VoterSurvey.ReadAsync(admin, facts, stop) };
+    }
+
+    /// <summary>Asks only the voters. The result has neither their racks nor who could replace them.</summary>
+    public static async Task<VoterOutlook> ReadVotersAsync(IAdminClient admin, CancellationToken stop)
+    {
+        (MetadataQuorum quorum, int[] silent) = await AskVotersAsync(admin, stop);
+        return new VoterOutlook(VoterSurvey.ListVoters(quorum, silent, racks: []), IsManaged: false);
     }
 
     /// <summary>Returns the nodes that respond, but of which a broker says that their disk or their links don't work.</summary>

@@ -10,7 +10,7 @@ namespace Sluice.Server.Quorum.Controllers;
 
 /// <summary>
 /// What the active controller does without a request: it fences brokers that have ended or send no heartbeats, demotes sick ones,
-/// elects leaders, moves replicas, and removes expired delegation tokens.
+/// elects leaders, moves replicas, changes the voters, and removes expired delegation tokens.
 /// </summary>
 internal sealed class ControllerTasks
 {
@@ -26,7 +26,7 @@ internal sealed class ControllerTasks
     private readonly long _idleMs;
     private Instant _lastTurn;
 
-    public ControllerTasks(MetadataDriver driver, MetadataServices services)
+    public ControllerTasks(MetadataDriver driver, RaftDriver raft, MetadataServices services)
     {
         BrokerSettings settings = services.Settings;
         _driver = driver;
@@ -38,6 +38,7 @@ internal sealed class ControllerTasks
         _idleMs = settings.Quorum.MaxIdleIntervalMs;
         long tokenCheckMs = settings.Long("delegation.token.expiry.check.interval.ms");
         var balancer = new AutoBalancer(driver, services);
+        var voters = new VoterKeeper(driver, raft, services.Log);
         _timers =
         [
             new ActionTimer(WriteNoOpWhenIdle, _idleMs),
@@ -46,6 +47,7 @@ internal sealed class ControllerTasks
             {
                 ElectBestLogs(lane);
                 balancer.Turn(lane);
+                voters.Turn(lane);
             }, SessionCheckMs),
             new ActionTimer(ElectPreferredLeaders, settings.Long("leader.imbalance.check.interval.seconds") * 1000),
             new ActionTimer(ElectUncleanLeaders, settings.Long("unclean.leader.election.interval.ms")),

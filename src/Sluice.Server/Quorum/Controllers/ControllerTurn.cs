@@ -2,6 +2,7 @@ using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Voters;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Raft;
 using Sluice.Server.Network.Authorization;
@@ -11,6 +12,9 @@ namespace Sluice.Server.Quorum.Controllers;
 /// <summary>What a request to the controller may use to decide. Valid only during the call that receives it.</summary>
 internal sealed class ControllerTurn
 {
+    private const string NoAutoJoin =
+        $"The controller chooses the voters ({VoterRule.Setting}). Turn off controller.quorum.auto.join.enable on this node.";
+
     private readonly RaftNode _node;
     private (RaftMessage Change, Action<ErrorCode, string?> Complete)? _voterChange;
 
@@ -53,6 +57,9 @@ internal sealed class ControllerTurn
     /// <summary>The current voters with their endpoints.</summary>
     public VoterSet Voters => _node.Membership.Voters;
 
+    /// <summary>A node that joins by itself would take back each vote that the controller has taken from it.</summary>
+    private bool AreVotersManaged => VoterDecisions.IsEnabled(Controller.View);
+
     /// <summary>True if the log could name the voters with this <c>kraft.version</c>.</summary>
     public bool CanRaiseKRaftVersion(short version) => _node.CanRaiseKRaftVersion(version);
 
@@ -66,6 +73,7 @@ internal sealed class ControllerTurn
         bool isOnlyBroker = change is RaftMessage.AddVoter { Voter.Key.Id: var id } && KRaftVersion > 0 && cluster.Broker(id) is not null
             && !cluster.Controllers.ContainsKey(id);
         if (isOnlyBroker) complete(ErrorCode.InvalidRequest, "This node is only a broker. A voter needs controller in process.roles.");
+        else if (change is RaftMessage.AddVoter { AwaitsCommit: false } && AreVotersManaged) complete(ErrorCode.InvalidRequest, NoAutoJoin);
         else _voterChange = (change, complete);
     }
 
