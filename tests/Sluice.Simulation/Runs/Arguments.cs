@@ -22,6 +22,7 @@ internal sealed record Arguments
                           Interleaving, NoDiskUnderLocks, Directories, Checkpoints, HiddenDamage
         --windows         give the disks of all seeds the rules of Windows, which one seed in seven has anyway
         --quorum          simulate several controllers instead of one node
+        --voters          simulate a cluster whose controller chooses the voters
         --cluster         simulate several brokers and controllers
         --damage          simulate a cluster with few clients, whose files are damaged often
         --transactions    simulate only transactions, on one node or on several
@@ -66,6 +67,7 @@ internal sealed record Arguments
     private SimulationResult RunSeed(ulong seed, bool isTraced, bool isWindows) => Kind switch
     {
         "--quorum" => QuorumSimulation.Run(seed, isTraced, isWindows, HardFaults.HasFlag(HardFaults.HiddenDamage)),
+        "--voters" => VoterSimulation.Run(seed, isTraced, isWindows),
         "--cluster" => ClusterSimulation.Run(seed, isTraced, isWindows),
         "--damage" => DamageSimulation.Run(seed, isTraced, isWindows),
         "--transactions" => TransactionSimulation.Run(seed, isTraced, isWindows),
@@ -141,6 +143,7 @@ internal sealed record Arguments
         "--quiet" => this with { IsQuiet = true },
         "--worker" => this with { IsWorker = true },
         "--windows" => this with { ForcesWindows = true },
+        "--voters" => this with { Kind = word },
         "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" or "--balancing" or "--sick" =>
             this with { Kind = word },
         _ => null,
