@@ -1,5 +1,10 @@
 # docs/operations/kubernetes.md explains how to install, scale and upgrade.
 
+# The cluster and its objects are named RELEASE, or RELEASE-nameOverride, or fullnameOverride. Set one of these if the chart is a
+# dependency. They can't change later.
+nameOverride: ""
+fullnameOverride: ""
+
 image:
   # Required. Build the Dockerfile, and push the image to a registry of yours.
   repository: ""
@@ -8,7 +13,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The default is derived from the namespace and the name of the release. It can't change later.
+# The default is derived from the namespace and the name of the cluster. It can't change later.
 clusterId: ""
 clusterDomain: cluster.local
 
@@ -61,6 +66,39 @@ schemaRegistry:
   # Each broker serves it on port 8081, behind the Service for bootstrap.servers. It has the TLS and the logins of the cluster.
   enabled: false
 
+console:
+  # Each broker serves it on port 8080. It needs logins.secretName, a password or oidc.
+  enabled: false
+  readOnly: true
+  # The address at which browsers reach it, such as https://tools.example.com/kafka. The Ingress and oidc need it.
+  url: ""
+  # Without a url: the path below which it is served, such as /kafka.
+  path: ""
+  # The broker to which the Service NAME-console leads. A change restarts no pod.
+  broker: 0
+  # With tls.secretName it serves HTTPS, unless this is true.
+  plainHttp: false
+  # The password of its user admin, for a cluster without logins.
+  password: {secretName: "", secretKey: password}
+  # Single sign-on. The other sluice.console.oidc.* go into settings.
+  oidc:
+    issuer: ""
+    clientId: ""
+    # The client secret, unless the client is public.
+    secretName: ""
+    secretKey: client-secret
+    # Who may log in, such as "*@example.com". Empty means everybody at the provider.
+    users: []
+  service:
+    type: ClusterIP
+    annotations: {}
+  # For the host and the path of the url.
+  ingress:
+    enabled: false
+    className: ""
+    annotations: {}
+    tlsSecretName: ""
+
 # A Service for each broker, for clients outside of Kubernetes.
 external:
   enabled: false
@@ -98,9 +136,10 @@ disruptionBudget:
 
 networkPolicy:
   enabled: true
-  # Who may reach the port for clients, and that for metrics, as in "from" of a NetworkPolicy. Empty means everybody.
+  # Who may reach the ports for clients, metrics and the console, as in "from" of a NetworkPolicy. Empty means everybody.
   clients: []
   monitoring: []
+  console: []
 
 podMonitor:
   # Needs the Prometheus Operator.
@@ -123,7 +162,7 @@ pods:
     fsGroup: 1000
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: {type: RuntimeDefault}
-  # For the nodes only. Variables such as KAFKA_SLUICE_CONSOLE_PASSWORD are settings, and can come from Secrets.
+  # For the nodes only. Variables such as KAFKA_SLUICE_REGISTRY_PASSWORD are settings, and can come from Secrets.
   env: []
   volumes: []
   volumeMounts: []

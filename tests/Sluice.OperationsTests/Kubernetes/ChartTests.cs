@@ -105,21 +105,22 @@ public sealed class ChartTests
         Assert.Contains(reason, result.Error, StringComparison.Ordinal);
     }
 
-    private static ProgramResult Template(string values, params string[] flags) =>
+    internal static ProgramResult Template(string values, params string[] flags) =>
         SluiceProgram.RunAs("helm", null, ["template", "kafka", Chart, "--set=image.repository=sluice", $"--set={values}", .. flags]);
 
-    private static JsonNode[] Render(string values, params string[] flags)
+    internal static JsonNode[] Render(string values, params string[] flags) => ObjectsIn(Template(values, flags));
+
+    internal static JsonNode[] ObjectsIn(ProgramResult result)
     {
-        ProgramResult result = Template(values, flags);
         Assert.True(result.ExitCode == 0, $"{result}");
         IDeserializer yaml = new DeserializerBuilder().WithDuplicateKeyChecking().Build();
         return [.. result.Out.Split("\n---\n").Select(text => JsonSerializer.SerializeToNode(yaml.Deserialize<object>(text))!)];
     }
 
-    private static JsonNode PodIn(JsonNode[] objects) => Find(objects, "StatefulSet").At("spec.template")!;
+    internal static JsonNode PodIn(JsonNode[] objects) => Find(objects, "StatefulSet").At("spec.template")!;
 
-    private static ChartRelease ReleaseIn(JsonNode[] objects) =>
+    internal static ChartRelease ReleaseIn(JsonNode[] objects) =>
         ChartRelease.Parse($"{Find(objects, "ConfigMap")["data"]!["release.json"]}");
 
-    private static JsonNode Find(JsonNode[] objects, string kind) => objects.Single(found => found.Text("kind") == kind);
+    internal static JsonNode Find(JsonNode[] objects, string kind) => objects.Single(found => found.Text("kind") == kind);
 }

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Security.Cryptography;
 using Sluice.Cli.Hosting.Kubernetes;
 using Sluice.Security.Tls;
@@ -66,6 +67,24 @@ public sealed class KubernetesCampaign
     [Fact(Explicit = true)]
     public Task Combined_controllers_grow_and_found_no_second_cluster() =>
         Installation.RunAsync(static site => GrowAndReinstallAsync(site, "broker"));
+
+    [Fact(Explicit = true)]
+    public Task A_named_cluster_serves_its_console_and_refuses_another_name() => Installation.RunAsync(static async site =>
+    {
+        await site.SetSecretAsync("users", ("node", Password + "1"), ("admin", Password));
+        await site.UpgradeAsync(
+            "nameOverride=logs,brokers.replicas=1,controllers.replicas=1,replicationFactor=1,logins.secretName=users",
+            "console.enabled=true,console.url=http://tools.example.com,console.ingress.enabled=true");
+
+        using var browser = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { DefaultRequestHeaders = { { "X-Sluice", "1" } } };
+        Uri session = new($"http://kafka-logs-broker-0.kafka-logs-nodes.{ControlPlane.Namespace}.svc.cluster.local:8080/api/v1/session");
+        using HttpResponseMessage login = await browser.PostAsJsonAsync(session, new { user = "admin", password = Password });
+        Assert.Contains("\"loggedIn\":true", await login.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+
+        ProgramResult renamed = await site.TryUpgradeAsync("nameOverride=orders");
+        Assert.Contains("replace the cluster kafka-logs with an empty one", renamed.Error, StringComparison.Ordinal);
+        await site.UpgradeAsync("console.ingress.enabled=false");
+    });
 
     /// <summary>In the second installation, the founder has an empty volume, and starts before the other controllers.</summary>
     private static async Task GrowAndReinstallAsync(Installation site, string role)

@@ -45,7 +45,7 @@ securityContext:
 {{- $root := first . -}}
 {{- $optional := last . -}}
 - {name: tmp, emptyDir: {medium: Memory, sizeLimit: 64Mi}}
-- {name: release, configMap: {name: {{ quote $root.Release.Name }}, optional: {{ $optional }}}}
+- {name: release, configMap: {name: {{ quote (include "sluice.fullname" $root) }}, optional: {{ $optional }}}}
 {{- with $root.Values.tls.secretName }}
 - {name: tls, secret: {secretName: {{ quote . }}, optional: {{ $optional }}}}
 {{- end }}

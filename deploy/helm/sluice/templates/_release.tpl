@@ -1,13 +1,13 @@
-{{/* Selectors and claim templates can't change, so they have no versions. */}}
+{{/* Selectors and claim templates can't change, so they have no versions. The instance keeps the clusters of one release apart. */}}
 {{- define "sluice.selector" -}}
-app.kubernetes.io/name: sluice
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/name: {{ .Values.nameOverride | default "sluice" | quote }}
+app.kubernetes.io/instance: {{ include "sluice.fullname" . | quote }}
 {{- end }}
 
-{{/* The metadata of an object. Takes the root, and what follows the name of the release. */}}
+{{/* The metadata of an object. Takes the root, and what follows the name of the cluster. */}}
 {{- define "sluice.metadata" -}}
 {{- $root := first . -}}
-name: {{ print $root.Release.Name (last .) | quote }}
+name: {{ print (include "sluice.fullname" $root) (last .) | quote }}
 namespace: {{ $root.Release.Namespace | quote }}
 labels:
   {{- include "sluice.selector" $root | nindent 2 }}
@@ -46,7 +46,8 @@ labels:
 
 {{/* release.json, from which the program makes the settings of each pod: src/Sluice.Cli/Hosting/Kubernetes/ChartRelease.cs. */}}
 {{- define "sluice.release" -}}
-{{- $derivedId := printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 16 | b64enc | trimSuffix "==" }}
+{{- $name := include "sluice.fullname" . }}
+{{- $derivedId := printf "%s/%s" .Release.Namespace $name | sha256sum | trunc 16 | b64enc | trimSuffix "==" }}
 {{- $topics := list }}
 {{- range .Values.topics }}
   {{- $topics = append $topics (dict
@@ -56,8 +57,8 @@ labels:
     "settings" (include "sluice.texts" .settings | fromJson)) }}
 {{- end }}
 {{- $release := dict
-  "name" .Release.Name
-  "domain" (printf "%s-nodes.%s.svc.%s" .Release.Name .Release.Namespace .Values.clusterDomain)
+  "name" $name
+  "domain" (printf "%s-nodes.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain)
   "clusterId" (.Values.clusterId | default $derivedId)
   "brokers" .Values.brokers.replicas
   "controllers" .Values.controllers.replicas
@@ -80,9 +81,7 @@ labels:
 {{/* The rules between values, which the schema can't explain. */}}
 {{- define "sluice.check" -}}
 {{- $brokers := int .Values.brokers.replicas }}
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
-  {{- fail "The name of the release becomes a part of host names. Use up to 40 letters, digits and hyphens, and begin with a letter." }}
-{{- end }}
+{{- include "sluice.checkName" . }}
 {{- range append .Values.topics .Values }}
   {{- if lt $brokers (int .replicationFactor) }}
     {{- fail (printf "replicationFactor %v needs as many brokers. Lower it, or raise brokers.replicas." .replicationFactor) }}

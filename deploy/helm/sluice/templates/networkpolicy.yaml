@@ -22,6 +22,12 @@ spec:
       {{- with .Values.networkPolicy.monitoring }}
       from: {{ toJson . }}
       {{- end }}
+    {{- if (.Values.console).enabled }}
+    - ports: [{port: 8080}]
+      {{- with .Values.networkPolicy.console }}
+      from: {{ toJson . }}
+      {{- end }}
+    {{- end }}
     {{- if .Values.external.enabled }}
     - ports: [{port: 9094}]
     {{- end }}

@@ -14,6 +14,6 @@ spec:
       interval: {{ .Values.podMonitor.interval }}
       # The alarms and the dashboard need a job that begins with "sluice". The address of a pod changes with each restart.
       relabelings:
-        - {action: replace, targetLabel: job, replacement: sluice-{{ .Release.Namespace }}-{{ .Release.Name }}}
+        - {action: replace, targetLabel: job, replacement: sluice-{{ .Release.Namespace }}-{{ include "sluice.fullname" . }}}
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
 {{- end }}

@@ -5,7 +5,7 @@ metadata:
   annotations: {{ toJson .Values.serviceAccount.annotations }}
 automountServiceAccountToken: false
 {{- if .Values.racks.enabled }}
-{{- $role := printf "sluice:%s:%s" .Release.Namespace .Release.Name | quote }}
+{{- $role := printf "sluice:%s:%s" .Release.Namespace (include "sluice.fullname" .) | quote }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -20,5 +20,5 @@ metadata:
   name: {{ $role }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ quote .Release.Name }}, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ quote (include "sluice.fullname" .) }}, namespace: {{ quote .Release.Namespace }}}
 {{- end }}

@@ -47,7 +47,7 @@ spec:
   {{- end }}
   selector:
     {{- include "sluice.selector" $ | nindent 4 }}
-    statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-broker-{{ $id }}
+    statefulset.kubernetes.io/pod-name: {{ include "sluice.fullname" $ }}-broker-{{ $id }}
   ports:
     - name: tcp-external
       port: {{ $external.port }}

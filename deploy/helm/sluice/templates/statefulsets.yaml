@@ -4,6 +4,7 @@
 {{- $selector := set (include "sluice.selector" $ | fromYaml) "app.kubernetes.io/component" $role }}
 {{- $isBroker := eq $role "broker" }}
 {{- $hasRack := and $isBroker $.Values.racks.enabled }}
+{{- $hasConsole := and $isBroker ($.Values.console).enabled }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -11,7 +12,7 @@ metadata:
   {{- include "sluice.metadata" (list $ (print "-" $role)) | nindent 2 }}
 spec:
   replicas: {{ $pool.replicas }}
-  serviceName: {{ $.Release.Name }}-nodes
+  serviceName: {{ include "sluice.fullname" $ }}-nodes
   # No pod gets ready alone.
   podManagementPolicy: Parallel
   selector:
@@ -27,7 +28,7 @@ spec:
         {{- with $.Values.pods.annotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "sluice.pod" $ | nindent 6 }}
-      serviceAccountName: {{ quote $.Release.Name }}
+      serviceAccountName: {{ quote (include "sluice.fullname" $) }}
       terminationGracePeriodSeconds: {{ add $.Values.stop.waitSeconds $.Values.stop.timeoutSeconds 15 }}
       {{- range $name, $value := pick $pool "nodeSelector" "tolerations" "affinity" }}
       {{- if $value }}
@@ -63,6 +64,7 @@ spec:
             {{- include "sluice.env" $ | nindent 12 }}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: MACHINE_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+            {{- if $hasConsole }}{{ include "sluice.console.env" $ | nindent 12 }}{{ end }}
             {{- with $.Values.pods.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: http, containerPort: 9404}
@@ -74,6 +76,9 @@ spec:
             - {name: clients, containerPort: 9092}
             {{- if ($.Values.schemaRegistry).enabled }}
             - {name: registry, containerPort: 8081}
+            {{- end }}
+            {{- if $hasConsole }}
+            - {name: console, containerPort: 8080}
             {{- end }}
             {{- if $.Values.external.enabled }}
             - {name: external, containerPort: 9094}
