@@ -28,7 +28,7 @@ internal static class Program
         ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
         ["uploads", .. var options] => UploadCampaign.RunAsync(options),
         ["damage", .. var options] => DamageCampaign.RunAsync(options),
-        ["grow", .. var options] => GrowCampaign.RunAsync(options),
+        [("grow" or "years") and var kind, .. var options] => GrowCampaign.RunAsync(kind, options),
         ["outages", .. var options] => OutageCampaign.RunAsync(options),
         ["queue", .. var options] => QueueCampaign.RunAsync(options),
         ["mirror", .. var options] => MirrorCampaign.RunAsync(options),

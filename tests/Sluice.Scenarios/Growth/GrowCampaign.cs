@@ -1,9 +1,9 @@
 namespace Sluice.Scenarios.Growth;
 
-/// <summary>Plays a <see cref="GrowRun"/>: <c>./campaign grow</c>.</summary>
+/// <summary>Plays a <see cref="GrowRun"/> for <c>./campaign grow</c>, or a <see cref="YearsRun"/> for <c>years</c>.</summary>
 internal static class GrowCampaign
 {
-    public static async Task<int> RunAsync(string[] words)
+    public static async Task<int> RunAsync(string kind, string[] words)
     {
         string program = SluiceProgram.Path;
         Dictionary<string, int> numbers = new() { ["--seed"] = Random.Shared.Next(1_000_000) };
@@ -13,14 +13,15 @@ internal static class GrowCampaign
             else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
         }
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess) return CampaignOptions.Refuse("This needs root on Linux.");
-        Console.WriteLine($"repeat: ./campaign grow {CampaignOptions.Format(numbers)}");
+        Console.WriteLine($"repeat: ./campaign {kind} {CampaignOptions.Format(numbers)}");
         string folder = Directory.CreateTempSubdirectory("sluice-grow-").FullName;
         try
         {
-            using var machines = new Machines(program, folder);
+            using var machines = new Machines(program, folder) { HasZones = kind == "years" };
             using var cleanup = new SignalCleanup(machines.Dispose);
-            await using KafkaClient kafka = machines.Found(1, 2, 3);
-            await new GrowRun(machines, kafka).RunAsync(new Random(numbers["--seed"]));
+            var random = new Random(numbers["--seed"]);
+            if (kind == "years") await new YearsRun(machines, $"{folder}/backups").RunAsync(random);
+            else await GrowAsync(machines, random);
         }
         catch (Exception failure)
         {
@@ -30,5 +31,11 @@ internal static class GrowCampaign
         Directory.Delete(folder, recursive: true);
         Console.WriteLine("all promises kept");
         return 0;
+    }
+
+    private static async Task GrowAsync(Machines machines, Random random)
+    {
+        await using KafkaClient kafka = machines.Found(1, 2, 3);
+        await new GrowRun(machines, kafka).RunAsync(random);
     }
 }

@@ -6,7 +6,7 @@ namespace Sluice.Scenarios.Growth;
 /// <summary>Network namespaces, on which nodes are set up with the commands of the manual and nothing else.</summary>
 internal sealed class Machines : IDisposable
 {
-    private const int Count = 5;
+    private const int Count = 13;
 
     private readonly Dictionary<int, ChildProcess> _nodes = [];
     private readonly string _program;
@@ -20,19 +20,27 @@ internal sealed class Machines : IDisposable
 
     public ChildProcess this[int id] => _nodes[id];
 
-    private string ClusterFolder => $"{_folder}/cluster";
+    /// <summary>Whether the machines stand in three zones, as <see cref="ZoneOf"/> says.</summary>
+    public bool HasZones { get; init; }
+
+    private string ClusterFolder => $"{_folder}/sluice-cluster";
+
+    public static char ZoneOf(int id) => "abc"[(id - 1) % 3];
+
+    /// <summary>A client with the administrator's credentials, and the addresses that the cluster's folder has now.</summary>
+    public KafkaClient Connect() => new(Config.FromFile<ClientConfig>($"{ClusterFolder}/admin.properties"));
 
     /// <returns>A client with the administrator's login.</returns>
     public KafkaClient Found(params int[] ids)
     {
-        Run(["init", .. ids.Select(NodeNetwork.AddressOf), "--dir", ClusterFolder, "--override", "sluice.balance.dead.broker.ms=15000"]);
+        Run(["init", .. ids.Select(HostOf), "--dir", ClusterFolder, "--override", "sluice.balance.dead.broker.ms=15000"]);
         Install(ids, "--new-cluster");
-        return new KafkaClient(Config.FromFile<ClientConfig>($"{ClusterFolder}/admin.properties"));
+        return Connect();
     }
 
     public void Add(params int[] ids)
     {
-        Run(["add", .. ids.Select(NodeNetwork.AddressOf), "--dir", ClusterFolder]);
+        Run(["add", .. ids.Select(HostOf), "--dir", ClusterFolder]);
         Install(ids, "--join");
     }
 
@@ -51,20 +59,53 @@ internal sealed class Machines : IDisposable
         Assert.True(_nodes[id].Says("has joined the quorum"), $"{_nodes[id]}");
     }
 
-    /// <summary>Runs <c>sluice cluster</c> with the context from <c>init</c>, and fails unless it succeeds.</summary>
-    public void Run(params string[] words)
+    /// <summary>Ends machines at once, and leaves nothing of their disks.</summary>
+    public void Destroy(params int[] ids)
     {
-        using ChildProcess command = Begin(words);
-        Assert.True(command.Process.WaitForExit(SluiceProgram.Patience), $"{command}");
-        Assert.Equal(0, command.Process.ExitCode);
+        foreach (int id in ids) _nodes[id].Kill();
+        foreach (int id in ids) Directory.Delete(FolderOf(id), recursive: true);
     }
+
+    /// <summary>Copies the nodes' folders to empty machines, restores the newest backup into them, and starts them.</summary>
+    public void Restore(string backups, int[] ids)
+    {
+        foreach (int id in ids)
+        {
+            CopyFolder(id);
+            Type("backup", "restore", backups, FolderOf(id));
+        }
+        foreach (int id in ids) Start(id);
+        foreach (int id in ids) _nodes[id].WaitUntilReady();
+    }
+
+    /// <summary>Runs any command exactly as given, and fails unless it succeeds.</summary>
+    /// <returns>What it has printed.</returns>
+    public string Type(params string[] words) => Finish(Launch(words));
+
+    /// <summary>Runs <c>sluice cluster</c> with the context from <c>init</c>, and fails unless it succeeds.</summary>
+    public void Run(params string[] words) => Finish(Begin(words));
 
     /// <summary>Starts <c>sluice cluster</c>, with enough patience for a busy machine.</summary>
     public ChildProcess Begin(params string[] words)
     {
-        Console.WriteLine($"$ sluice cluster {string.Join(' ', words)}");
         string[] patience = words[0] is "init" or "renew" ? [] : ["-X", "default.api.timeout.ms=120000"];
-        var command = new ChildProcess([_program, "cluster", .. words, .. patience])
+        return Launch(["cluster", .. words, .. patience]);
+    }
+
+    private static string Finish(ChildProcess started)
+    {
+        using ChildProcess command = started;
+        Assert.True(command.Process.WaitForExit(SluiceProgram.Patience), $"{command}");
+        command.Process.WaitForExit(); // Only this overload waits for the last lines.
+        Assert.Equal(0, command.Process.ExitCode);
+        return command.Output;
+    }
+
+    /// <summary>Starts a command where the operator ran <c>init</c>, so that it finds the cluster's folder.</summary>
+    private ChildProcess Launch(string[] words)
+    {
+        Console.WriteLine($"$ sluice {string.Join(' ', words)}");
+        var command = new ChildProcess(["env", "--chdir", _folder, _program, .. words])
         {
             Variables = { ["XDG_CONFIG_HOME"] = _folder, ["SLUICE_BOOTSTRAP_SERVER"] = "", ["SLUICE_CONTEXT"] = "" },
             OnLine = Console.WriteLine,
@@ -86,17 +127,21 @@ internal sealed class Machines : IDisposable
 
     private string FolderOf(int id) => $"{_folder}/machine {id}";
 
+    private string HostOf(int id) => HasZones ? $"{NodeNetwork.AddressOf(id)}/{ZoneOf(id)}" : NodeNetwork.AddressOf(id);
+
+    private void CopyFolder(int id) => SluiceProgram.Succeed("cp", "-rp", $"{ClusterFolder}/node-{id}", FolderOf(id));
+
     private void Install(int[] ids, string flag)
     {
         foreach (int id in ids)
         {
-            SluiceProgram.Succeed("cp", "-rp", $"{ClusterFolder}/node-{id}", FolderOf(id));
+            CopyFolder(id);
             _nodes[id] = new ChildProcess { Name = $"node {id}", LogFile = $"{_folder}/{id}.log" };
             Start(id, flag);
         }
         foreach (int id in ids) _nodes[id].WaitUntilReady();
     }
 
-    private void Start(int id, string flag) =>
-        _nodes[id].Launch("ip", "netns", "exec", NodeNetwork.NamespaceOf(id), _program, "server", FolderOf(id), flag);
+    private void Start(int id, params string[] flags) =>
+        _nodes[id].Launch(["ip", "netns", "exec", NodeNetwork.NamespaceOf(id), _program, "server", FolderOf(id), .. flags]);
 }

@@ -1,0 +1,146 @@
+using System.Diagnostics;
+using Xunit;
+
+namespace Sluice.Scenarios.Growth;
+
+/// <summary>The years of a cluster, played under load with the commands of the manual. Only what follows the backup may be lost.</summary>
+internal sealed class YearsRun(Machines machines, string backups)
+{
+    private const int Zones = 3;
+    private const int Voters = 5;
+    private const int LastNode = 13;
+    private const string Group = "billing";
+
+    private static readonly int[] FirstNodes = [1, 2, 3, 4, 5, 6];
+    private static readonly int[] Successors = [7, 8, 9, 10, 11, 12];
+
+    private readonly NumberedTopic _orders = new("orders");
+    private readonly NumberedTopic _invoices = new("invoices");
+
+    private long[] _ordersBeforeBackup = [];
+    private long[] _groupOffsets = [];
+
+    public async Task RunAsync(Random random)
+    {
+        char zone = Machines.ZoneOf(Successors[random.Next(Zones)]);
+        int[] lost = Array.FindAll(Successors, node => Machines.ZoneOf(node) == zone);
+        await using (KafkaClient kafka = machines.Found(1))
+        {
+            await BeginAsync(kafka);
+            await _orders.WriteDuringAsync(kafka, async () =>
+            {
+                await _invoices.WriteDuringAsync(kafka, () => GrowAsync(kafka));
+                await _invoices.WriteDuringAsync(kafka, () => ReplaceMachinesAsync(kafka));
+                await _invoices.WriteDuringAsync(kafka, () => LoseZoneAsync(kafka, lost));
+                await DeleteAndRestoreTopicAsync(kafka);
+                _ordersBeforeBackup = _orders.Acknowledged;
+                machines.Type("backup", "create", backups);
+            });
+            await _orders.VerifyAsync(kafka, _orders.Acknowledged);
+        }
+        machines.Destroy([.. Successors.Except(lost)]);
+        await RecoverAsync();
+    }
+
+    private async Task BeginAsync(KafkaClient kafka)
+    {
+        machines.Run("health", "--exit-when-healthy");
+        _orders.Create(machines);
+        _invoices.Create(machines);
+        await _invoices.WriteDuringAsync(kafka, static () => Task.CompletedTask);
+        _groupOffsets = _invoices.Acknowledged;
+        var offsets = _groupOffsets.Select((offset, partition) => new TopicPartitionOffset(_invoices.Name, partition, offset));
+        foreach (var result in await kafka.Admin.AlterGroupOffsetsAsync(Group, offsets)) result.EnsureSuccess();
+    }
+
+    private async Task GrowAsync(KafkaClient kafka)
+    {
+        machines.Add(FirstNodes[1..]);
+        machines.Run("health", "--exit-when-healthy");
+        Assert.Contains("--replicas 3", machines.Type("doctor"), StringComparison.Ordinal);
+        machines.Type("topic", "alter", "--all", "--replicas", "3");
+        await SettleAsync(kafka, "grown to six nodes", FirstNodes);
+    }
+
+    private async Task ReplaceMachinesAsync(KafkaClient kafka)
+    {
+        foreach ((int old, int successor) in FirstNodes.Zip(Successors))
+        {
+            machines.Add(successor);
+            machines.Run("remove", $"{old}", "--yes");
+            machines.Destroy(old);
+        }
+        await SettleAsync(kafka, "all machines replaced", Successors);
+        machines.Run("health", "--exit-when-healthy");
+
+        // The topics were created on a machine that is gone.
+        Assert.Contains(_orders.Name, machines.Type("audit", "--topic", _orders.Name), StringComparison.Ordinal);
+    }
+
+    private Task LoseZoneAsync(KafkaClient kafka, int[] lost)
+    {
+        Console.WriteLine($"the zone of nodes {string.Join(" and ", lost)} is lost");
+        machines.Destroy(lost);
+        return Until.ClusterSaysAsync("the lost nodes have left all ISRs", async () =>
+            (await ReadPartitionsAsync(kafka)).All(partition => !partition.InSync.Intersect(lost).Any()), SluiceProgram.Patience);
+    }
+
+    private async Task DeleteAndRestoreTopicAsync(KafkaClient kafka)
+    {
+        machines.Type("topic", "delete", _invoices.Name, "--yes");
+        await Until.ClusterSaysAsync("the topic and its offsets are gone", async () =>
+            !(await kafka.Admin.ListTopicsAsync()).Contains(_invoices.Name) && (await kafka.Admin.ListGroupOffsetsAsync(Group)).Count == 0,
+            SluiceProgram.Patience);
+        machines.Type("topic", "restore", _invoices.Name);
+        await VerifyInvoicesAsync(kafka);
+        await _invoices.WriteDuringAsync(kafka, static () => Task.CompletedTask);
+    }
+
+    private async Task RecoverAsync()
+    {
+        machines.Restore(backups, Successors);
+        machines.Run("health", "--exit-when-healthy");
+        await using KafkaClient kafka = machines.Connect();
+        await _orders.VerifyAsync(kafka, _ordersBeforeBackup);
+        await VerifyInvoicesAsync(kafka);
+        await _orders.WriteDuringAsync(kafka, async () =>
+        {
+            machines.Add(LastNode);
+            await SettleAsync(kafka, "restored, and a node added", [.. Successors, LastNode]);
+            machines.Type("backup", "create", backups);
+        });
+        await _orders.VerifyAsync(kafka, _orders.Acknowledged);
+        machines.Run("health", "--exit-when-healthy");
+    }
+
+    private async Task VerifyInvoicesAsync(KafkaClient kafka)
+    {
+        await _invoices.VerifyAsync(kafka, _invoices.Acknowledged);
+        var committed = await kafka.Admin.ListGroupOffsetsAsync(Group);
+        Assert.Equal(_groupOffsets, committed.OrderBy(static offset => offset.Partition).Select(static offset => (long)offset.Offset));
+    }
+
+    /// <summary>Waits until each node has replicas, and both the partitions and the quorum can lose any zone.</summary>
+    private async Task SettleAsync(KafkaClient kafka, string step, int[] nodes)
+    {
+        long start = Stopwatch.GetTimestamp();
+        await Until.ClusterSaysAsync($"the cluster can lose any zone ({step})", async () =>
+        {
+            machines.ThrowIfFailed();
+            var partitions = await ReadPartitionsAsync(kafka);
+            bool usesAllNodes = partitions.SelectMany(static partition => partition.Replicas).ToHashSet().SetEquals(nodes);
+            bool spansZones = partitions.All(static partition =>
+                partition.Replicas.Count == Zones && partition.InSync.DistinctBy(Machines.ZoneOf).Count() == Zones);
+            int[] voters = [.. (await kafka.Admin.DescribeMetadataQuorumAsync()).Voters.Select(static voter => voter.Id)];
+            bool hasVoters = voters.Length == Voters && voters.All(voter => nodes.Contains(voter));
+            return usesAllNodes && spansZones && hasVoters && voters.CountBy(Machines.ZoneOf).All(static zone => zone.Value <= Voters / 2);
+        }, SluiceProgram.Patience);
+        Console.WriteLine($"{step}: settled after {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s");
+    }
+
+    private static async Task<PartitionDescription[]> ReadPartitionsAsync(KafkaClient kafka)
+    {
+        var topics = await kafka.Admin.DescribeTopicsAsync(await kafka.Admin.ListTopicsAsync(includeInternal: true));
+        return [.. topics.SelectMany(static topic => topic.EnsureSuccess().Partitions)];
+    }
+}
