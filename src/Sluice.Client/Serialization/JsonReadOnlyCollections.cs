@@ -12,6 +12,7 @@ namespace Sluice.Serialization;
 [UnconditionalSuppressMessage("Trimming", "IL2055", Justification = OnlyCollections)]
 [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = OnlyCollections)]
 [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = OnlyCollections)]
+[UnconditionalSuppressMessage("Trimming", "IL2077", Justification = OnlyCollections)]
 internal sealed class JsonReadOnlyCollections(JsonContracts contracts) : JsonConverterFactory
 {
     private const string OnlyCollections = "These collections demand nothing of their items. Without a constructor, reading throws.";
