@@ -20,21 +20,21 @@ internal sealed class GrowRun(Machines machines, KafkaClient kafka)
         await _load.StartAsync();
 
         machines.Add(4, 5);
-        await SettleAsync("grown", nodes, voters: nodes);
+        await SettleAsync("grown", nodes, voters: 5);
 
         machines[killed].Kill();
-        await SettleAsync($"node {killed} killed", nodes[1..], voters: nodes);
+        await SettleAsync($"node {killed} killed", nodes[1..], voters: 3);
 
         await InterruptRemovalAsync(removed);
         machines.Run("remove", $"{removed}", "--yes", "--throttle", "5MB");
         machines.Run("remove", $"{removed}", "--yes");
         Assert.Equal(0, machines[removed].Stop());
         machines.Run("remove", $"{killed}", "--yes");
-        await SettleAsync($"nodes {removed} and {killed} removed", nodes[2..], voters: nodes[2..]);
+        await SettleAsync($"nodes {removed} and {killed} removed", nodes[2..], voters: 3);
 
         machines.Run("may-stop", $"{wiped}", "--wait");
         machines.ReplaceDisk(wiped);
-        await SettleAsync($"disk of node {wiped} replaced", nodes[2..], voters: nodes[2..]);
+        await SettleAsync($"disk of node {wiped} replaced", nodes[2..], voters: 3);
         machines.Run("health", "--exit-when-healthy");
         Console.WriteLine($"{await _load.FinishAsync()} records were written and read; none failed, none is lost");
     }
@@ -51,7 +51,7 @@ internal sealed class GrowRun(Machines machines, KafkaClient kafka)
     }
 
     /// <summary>Waits until all replicas are in sync on these brokers, and the brokers have about the same bytes.</summary>
-    private async Task SettleAsync(string step, int[] brokers, int[] voters)
+    private async Task SettleAsync(string step, int[] brokers, int voters)
     {
         long start = Stopwatch.GetTimestamp();
         long[] bytes = [];
@@ -72,8 +72,9 @@ internal sealed class GrowRun(Machines machines, KafkaClient kafka)
             bool areWhole = topics.SelectMany(static topic => topic.EnsureSuccess().Partitions)
                 .All(partition => partition.Replicas.Count == Replicas && partition.InSync.Intersect(brokers).Count() == Replicas);
             bytes = await ReadBytesAsync(brokers);
+            var quorum = await kafka.Admin.DescribeMetadataQuorumAsync();
             return areWhole && bytes.Max() <= bytes.Min() * (1 + MaxDifference)
-                && (await kafka.Admin.DescribeMetadataQuorumAsync()).Voters.Select(static voter => voter.Id).ToHashSet().SetEquals(voters);
+                && quorum.Voters.Count == voters && quorum.Voters.All(voter => brokers.Contains(voter.Id));
         }
     }
 

@@ -55,8 +55,12 @@ internal sealed class Machines : IDisposable
         Run("renew", "--dir", ClusterFolder);
         foreach (string file in (string[])["node.pem", "server.properties"])
             File.Copy($"{ClusterFolder}/node-{id}/{file}", $"{FolderOf(id)}/{file}", overwrite: true);
+        int promotions = CountPromotions();
         Start(id, "--join");
-        Assert.True(_nodes[id].Says("has joined the quorum"), $"{_nodes[id]}");
+        Assert.True(Until.Holds(() => CountPromotions() > promotions), $"{_nodes[id]}");
+
+        int CountPromotions() => _nodes.Where(other => other.Key != id).SelectMany(static other => other.Value.Lines)
+            .Count(line => line.Contains($"Node {id} is a voter now", StringComparison.Ordinal));
     }
 
     /// <summary>Ends machines at once, and leaves nothing of their disks.</summary>
