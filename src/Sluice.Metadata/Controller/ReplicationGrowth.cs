@@ -6,7 +6,8 @@ namespace Sluice.Metadata.Controller;
 /// <summary>
 /// Leads a cluster that began with one or two brokers to the defaults of one that began with three, without a restart. New topics get a
 /// replica for each broker, up to three. With the third broker, the cluster's <c>min.insync.replicas</c> becomes 2. Topics that still have
-/// one replica go on taking writes, because a write never needs more replicas than its partition has.
+/// one replica go on taking writes, because a write never needs more replicas than its partition has. Topics with two
+/// replicas would refuse writes during each restart, so the minimum waits until they have three.
 /// </summary>
 internal static class ReplicationGrowth
 {
@@ -24,17 +25,18 @@ internal static class ReplicationGrowth
     public static int RaiseDefault(ControllerView view, int configured)
     {
         if (!view.Layers.Boolean(EnableSetting)) return configured;
-        return Raise(configured, view.Image.Cluster.Brokers.Values.Count(static broker => !broker.AllDirectoriesCordoned));
+
+        // A broker that restarts counts. One that has never worked, as with a misspelt host, must stay easy to remove.
+        return Raise(configured, view.Image.Cluster.Brokers.Values.Count(broker =>
+            !broker.AllDirectoriesCordoned && (IsUsable(view, broker) || view.Image.Topics.CountReplicas(broker.Id) > 0)));
     }
 
     /// <summary>Returns the records that raise the minimum, if that is due.</summary>
     public static IReadOnlyList<MetadataRecord> Advance(ControllerView view)
     {
         if (!view.Layers.Boolean(EnableSetting) || view.Layers.Boolean(DoneSetting)) return [];
-
-        // A new broker that nobody can reach is demoted, and would never be in sync.
-        int usable = view.Image.Cluster.Brokers.Values.Count(broker => broker.IsActive && !view.Demoted.Contains(broker.Id));
-        if (usable < FullFactor) return [];
+        if (view.Image.Cluster.Brokers.Values.Count(broker => IsUsable(view, broker)) < FullFactor) return [];
+        if (view.Image.Topics.ByName.Values.Any(topic => WouldLoseSpareReplica(view, topic))) return [];
 
         Dictionary<string, string?> changes = [];
         if (view.Layers.Long(ConfigRecords.MinInSyncReplicas) == 1) changes[ConfigRecords.MinInSyncReplicas] = "2";
@@ -42,5 +44,21 @@ internal static class ReplicationGrowth
         List<MetadataRecord> records = [];
         ConfigRecords.Add(view, ConfigResource.ClusterDefault, changes, records);
         return records;
+    }
+
+    /// <summary>A new broker that nobody can reach is demoted, and would never be in sync.</summary>
+    private static bool IsUsable(ControllerView view, BrokerImage broker) => broker.IsActive && !view.Demoted.Contains(broker.Id);
+
+    private static bool WouldLoseSpareReplica(ControllerView view, TopicImage topic)
+    {
+        if (view.Image.Configs.Value(ConfigResource.Topic(topic.Name), ConfigRecords.MinInSyncReplicas) is not null) return false;
+        for (int index = 0; index < topic.Partitions.Length; index++)
+        {
+            PartitionImage partition = topic.Partitions[index];
+            int beforeMove = partition.Replicas.Length - partition.AddingReplicas.Length;
+            int afterMove = partition.Replicas.Length - partition.RemovingReplicas.Length;
+            if (beforeMove == 2 || afterMove == 2) return true;
+        }
+        return false;
     }
 }

@@ -129,6 +129,29 @@ public sealed class InitTests : IDisposable
         Assert.False(QuorumEntry.IsNeeded(Load("c/node-3")));
     }
 
+    [Theory]
+    [InlineData("a.test", 1)]
+    [InlineData("a.test --override min.insync.replicas=1", 0)]
+    [InlineData("a.test b.test c.test", 0)]
+    public void A_small_cluster_grows_to_three_replicas_unless_its_founder_has_chosen(string arguments, int grows)
+    {
+        Run($"init {arguments}");
+
+        Assert.Equal(grows, Load("c/node-1").Long(GrowingCluster.Setting));
+    }
+
+    [Fact]
+    public void A_small_cluster_of_an_earlier_release_grows_too_and_its_nodes_make_themselves_voters()
+    {
+        Run("init a.test");
+        string file = _folder["c/node-1/server.properties"];
+
+        File.WriteAllText(file, Regex.Replace(File.ReadAllText(file), @"sluice\.(replication\.growth|quorum\.manage).*", ""));
+
+        Assert.Equal(1, Load("c/node-1").Long(GrowingCluster.Setting));
+        Assert.True(QuorumEntry.IsNeeded(Load("c/node-1")));
+    }
+
     [Fact]
     public void A_node_that_has_left_gets_no_certificate_and_nobody_gets_its_id_or_its_address()
     {

@@ -71,7 +71,9 @@ internal sealed class InitCommand : FriendlyCommand
     private Dictionary<string, string> ChooseSettings(CommandRun run, NewNode[] nodes)
     {
         Dictionary<string, string> shared = NewNode.ChooseSharedSettings(nodes.Length);
-        foreach (RawSetting setting in SettingsLoader.ParseOverrides(run.Get(_overrides) ?? [])) shared[setting.Name] = setting.Value;
+        RawSetting[] overrides = [.. SettingsLoader.ParseOverrides(run.Get(_overrides) ?? [])];
+        if (overrides.Any(static setting => GrowingCluster.Overrules(setting.Name))) shared[GrowingCluster.Setting] = "false";
+        foreach (RawSetting setting in overrides) shared[setting.Name] = setting.Value;
         IEnumerable<RawSetting> settings = shared.Select(setting => new RawSetting(setting.Key, setting.Value, _overrides.Name));
         foreach (SettingProblem warning in ClusterFolder.CheckSettings(nodes[0], settings)) run.Warn(warning.ToString());
         return shared;

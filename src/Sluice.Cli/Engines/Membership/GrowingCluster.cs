@@ -14,6 +14,9 @@ internal static class GrowingCluster
         "share.coordinator.state.topic.replication.factor",
     ];
 
+    /// <summary>Returns true for the settings that growth would overrule. Whoever chooses one of them has decided against it.</summary>
+    public static bool Overrules(string setting) => setting == ConfigRecords.MinInSyncReplicas || Factors.Contains(setting);
+
     /// <summary>Release 0.3.0 wrote no such setting. Its folders for one or two nodes are known by their replication factors.</summary>
     public static void AdoptOlderFolder(ServerProperties properties)
     {

@@ -62,7 +62,9 @@ internal sealed partial record NodePlace(string Host, int Port, string? Rack)
         if ((Host == other.Host || (IsLoopback && other.IsLoopback)) && Math.Abs(Port - other.Port) < PortCount)
             return $"there is a node at {other}. Each needs {PortCount} ports in a row, so choose another machine or port.";
         if (IsLoopback != other.IsLoopback) return $"it can't be in a cluster with {other}, because other machines can't reach loopback.";
-        return (Rack is null) == (other.Rack is null) ? null : $"there is also {other}. Give a rack to all nodes, or to none.";
+        if ((Rack is null) == (other.Rack is null)) return null;
+        return $"there is also {other}. Give a rack to all nodes, or to none.\n"
+            + "A node that runs already gets one with broker.rack=RACK in its server.properties, and a restart.";
     }
 
     [GeneratedRegex(@"^(\[(?<host>[0-9A-Fa-f:.]+)\]|(?<host>[A-Za-z0-9._-]+))(:(?<port>[0-9]{1,5}))?(/(?<rack>[A-Za-z0-9._-]+))?\z")]

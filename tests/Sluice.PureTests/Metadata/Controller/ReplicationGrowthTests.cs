@@ -33,6 +33,34 @@ public sealed class ReplicationGrowthTests
         Assert.Equal(minimum, harness.Controller.View.MinInSyncReplicas("any"));
     }
 
+    [Theory]
+    [InlineData(1, false, 2)]
+    [InlineData(2, false, 1)]
+    [InlineData(2, true, 2)]
+    [InlineData(3, false, 2)]
+    public void The_minimum_waits_for_topics_that_would_then_need_both_their_replicas(short replicas, bool hasOwnMinimum, int minimum)
+    {
+        ControllerHarness harness = Harness(grows: true, brokers: 3);
+        harness.Create("old", 1, replicas, hasOwnMinimum ? [(ConfigRecords.MinInSyncReplicas, "1")] : []);
+
+        harness.Append(ReplicationGrowth.Advance(harness.Controller.View));
+
+        Assert.Equal(minimum, harness.Controller.View.MinInSyncReplicas("any"));
+    }
+
+    [Fact]
+    public void A_fenced_broker_counts_for_new_topics_only_if_it_has_replicas()
+    {
+        ControllerHarness harness = Harness(grows: true, brokers: 3);
+        int[] ids = [.. harness.Image.Cluster.Brokers.Keys];
+        harness.Assign("old", [ids[0], ids[1]]);
+
+        harness.Heartbeat(ids[1], fence: true);
+        harness.Heartbeat(ids[2], fence: true);
+
+        Assert.Equal(2, harness.Create("new", replicas: -1).ReplicationFactor);
+    }
+
     [Fact]
     public void A_minimum_that_an_operator_lowers_afterwards_stays()
     {
