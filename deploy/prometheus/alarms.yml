@@ -62,8 +62,9 @@ groups:
 
   - name: sluice-nodes
     rules:
+      # A node's own certificate has the alarm SluiceCertificateExpires.
       - alert: SluiceNodeWarning
-        expr: max by (job, culprit, kind) (sluice_node_finding{job=~"sluice.*", severity="warning"})
+        expr: max by (job, culprit, kind) (sluice_node_finding{job=~"sluice.*", severity="warning", kind!="certificate-expiring"})
         for: 15m
         labels: { severity: warning }
         annotations:

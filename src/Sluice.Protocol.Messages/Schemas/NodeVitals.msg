@@ -30,3 +30,8 @@ data NodeVitals v0 flexible v0+
     HadLockout   bool    v0+ tag1  # now or recently
     LoginError   string  v0+ tag2  # why TLS or SASL has failed on the last new connection
   PauseMs            int32   v0+ tag0  # how late its ticks have repeatedly been
+  Certificates       []Certificate  v0+ tag10100  # those that expire soon: the node's first, and the first of its authorities
+    Listener     string
+    Subject      string  # quoted
+    IsAuthority  bool
+    ExpiresAtMs  int64

@@ -26,10 +26,14 @@ public sealed class TlsClientSettings
         _versions = TlsVersions.Load(config, TlsRole.Client);
         _trust = new TrustStore(config);
         _certificate = KeyStore.Load(config, TlsRole.Client);
+        Chain = _certificate is null ? [] : _trust.ListChain(_certificate);
     }
 
     /// <summary>The certificate that servers get if they ask for one.</summary>
     public X509Certificate2? Certificate => _certificate?.TargetCertificate;
+
+    /// <summary><see cref="Certificate"/>, followed by its authorities as far as the key store and the trust store have them.</summary>
+    public IReadOnlyList<X509Certificate2> Chain { get; }
 
     /// <summary>Reads the settings and their files. It may block.</summary>
     /// <exception cref="SecurityConfigException">A setting or a file is wrong.</exception>

@@ -31,6 +31,7 @@ public sealed class TlsServerSettings
         _certificate = KeyStore.Load(config, TlsRole.Server, ClientAuth == TlsClientAuth.None ? null : _trust.NameAuthorities())
             ?? throw new SecurityConfigException(KeyStore.Location,
                 $"A listener with TLS needs a certificate. Set {KeyStore.Location}. For development, 'sluice tls dev-certs' makes one.");
+        Chain = _trust.ListChain(_certificate);
     }
 
     /// <summary>The settings that say which certificates of clients are accepted.</summary>
@@ -39,6 +40,9 @@ public sealed class TlsServerSettings
 
     /// <summary>The certificate that clients get.</summary>
     public X509Certificate2 Certificate => _certificate.TargetCertificate;
+
+    /// <summary><see cref="Certificate"/>, followed by its authorities as far as the key store and the trust store have them.</summary>
+    public IReadOnlyList<X509Certificate2> Chain { get; }
 
     public TlsClientAuth ClientAuth { get; }
 

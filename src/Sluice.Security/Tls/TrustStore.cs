@@ -54,6 +54,17 @@ internal sealed class TrustStore
         || _anchors.Sum(anchor => anchor.SubjectName.RawData.Length) > MaxNamedAuthoritiesBytes
             ? null : SslCertificateTrust.CreateForX509Collection([.. _anchors], sendTrustInHandshake: true);
 
+    /// <summary>
+    /// Returns a certificate, the intermediate authorities that are shown with it, and their issuer if it is in this store. While an
+    /// authority is renewed, the store has it twice, and the one that lasts longer counts.
+    /// </summary>
+    public X509Certificate2[] ListChain(SslStreamCertificateContext certificate)
+    {
+        X509Certificate2[] shown = [certificate.TargetCertificate, .. certificate.IntermediateCertificates];
+        X509Certificate2? issuer = _anchors.Where(anchor => anchor.Subject == shown[^1].Issuer).MaxBy(static anchor => anchor.NotAfter);
+        return issuer is null || shown.Contains(issuer) ? shown : [.. shown, issuer];
+    }
+
     /// <summary>Returns how to build one chain. Nothing is downloaded, because the peer would choose the address.</summary>
     public X509ChainPolicy CreatePolicy(TlsRole peer)
     {

@@ -88,6 +88,7 @@ internal sealed class DynamicListeners(BrokerSettings file, NodeSeams seams, Nod
     {
         _open.Remove(listener.Name);
         _added.Remove(listener.Name);
+        parts.Vitals.Certificates.Follow(listener.Name, tls: null);
         if (TryOnAcceptor(_ => parts.Network.Acceptor.Remove(listener.Name))) seams.Log.ListenerClosed(listener);
     }
 
@@ -101,6 +102,7 @@ internal sealed class DynamicListeners(BrokerSettings file, NodeSeams seams, Nod
             IListener socket = seams.Transport.Listen(listener.Host, listener.Port, file.Network.ListenBacklog, sharesPort);
             var binding = new ListenerBinding(listener.Name, ListenerKind.Client, listener.Host, listener.Port, security);
             (_open[listener.Name], _added[listener.Name]) = (listener, (security?.Tls, ListenerChanges.ReadLogins(listener, settings)));
+            parts.Vitals.Certificates.Follow(listener.Name, security?.Tls);
             ListenerEndpoint bound = listener with { Port = socket.Local.Port };
             if (TryOnAcceptor(lane => parts.Network.Acceptor.Add(socket, binding, lane))) ReportOpened(bound);
             else socket.Dispose();

@@ -5,15 +5,18 @@ using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Vitals;
 
-/// <summary>Logs each finding when it appears and when it ends: events 9750 and 9751. Owned by the vitals lane.</summary>
+/// <summary>Logs each finding when it appears, daily, and when it ends: events 9750 and 9751. Owned by the vitals lane.</summary>
 internal sealed partial class FindingsLog(ILogger log)
 {
+    /// <summary>A certificate's finding lasts for weeks, and its first line is soon rotated away.</summary>
+    private const int RepeatMs = 24 * 60 * 60 * 1000;
+
     private readonly LogLimit _limit = new(lines: 30, periodMs: 60_000);
-    private readonly HashSet<(string Kind, int NodeId)> _logged = [];
+    private readonly Dictionary<(string Kind, int NodeId), Instant> _logged = [];
 
     public void Follow(IReadOnlyList<NodeFinding> findings, Instant now)
     {
-        foreach ((string kind, int nodeId) in _logged)
+        foreach ((string kind, int nodeId) in _logged.Keys)
         {
             if (findings.Any(finding => finding.Kind == kind && finding.NodeId == nodeId)) continue;
             _logged.Remove((kind, nodeId));
@@ -23,8 +26,9 @@ internal sealed partial class FindingsLog(ILogger log)
         // A finding that the limit holds back is logged later, if it lasts.
         foreach (NodeFinding finding in findings)
         {
-            if (_logged.Contains((finding.Kind, finding.NodeId)) || !_limit.TryTake(now, out _)) continue;
-            _logged.Add((finding.Kind, finding.NodeId));
+            if (_logged.TryGetValue((finding.Kind, finding.NodeId), out Instant at) && now.MsSince(at) < RepeatMs) continue;
+            if (!_limit.TryTake(now, out _)) continue;
+            _logged[(finding.Kind, finding.NodeId)] = now;
             Found(log, finding.Kind, finding.Cause, finding.Effect, finding.Remedy);
         }
     }

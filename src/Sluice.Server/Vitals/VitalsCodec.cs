@@ -29,7 +29,7 @@ internal static class VitalsCodec
             vitals.Read(ref reader, version: 0);
 
             // Empty lists are created when they are first used, and several lanes read these vitals.
-            _ = (vitals.Disks, vitals.Links, vitals.ReachedListeners, vitals.FullListeners);
+            _ = (vitals.Disks, vitals.Links, vitals.ReachedListeners, vitals.FullListeners, vitals.Certificates);
             return vitals;
         }
         catch (WireFormatException)

@@ -40,9 +40,12 @@ internal sealed class VitalsMonitor : ILaneOwner
         _fetches = new FetchMeter(services.Fetches, _links, _peers);
         _log = new FindingsLog(services.Log);
         _timer = new ActionTimer(Tick);
+        Certificates = new CertificateMeter(services);
     }
 
     public Lane Lane { get; }
+
+    public CertificateMeter Certificates { get; }
 
     /// <summary>Begins to probe. Can be called once, from any lane.</summary>
     /// <param name="brokerLoops">The loops that serve clients and brokers. A node that is only a controller has none.</param>
@@ -103,6 +106,8 @@ internal sealed class VitalsMonitor : ILaneOwner
             _links.Exchanges.Any(link => link.IsUnsupported && link.Target.NodeId == _services.Metadata.LeaderId);
         NodeVitals own = _own!.Measure(image, delayMs, lane);
         _fetches.Measure(own);
+        long agreedMs = _services.Standing.AgreedTimeMs(lane.Now, lane.NowMs);
+        own.Certificates = Certificates.FindExpiring(agreedMs);
         _encoded = VitalsCodec.Encode(own);
         foreach (Link link in _links.All) link.Probe();
 
@@ -115,7 +120,7 @@ internal sealed class VitalsMonitor : ILaneOwner
         _guard?.IsSuspected = verdict.Stopping.Contains(own.NodeId);
         _guard?.Check(lane.Now);
         if (verdict.Survey.ActiveController == own.NodeId) _services.Metadata.Tasks.Demotions.Submit(verdict);
-        Publish(verdict, lane.Now);
+        Publish(verdict, lane.Now, agreedMs);
     }
 
     private void OnProbed(byte[] encoded)
@@ -146,7 +151,7 @@ internal sealed class VitalsMonitor : ILaneOwner
         };
     }
 
-    private void Publish(HealthVerdict verdict, Instant now)
+    private void Publish(HealthVerdict verdict, Instant now, long agreedMs)
     {
         foreach (int id in _lastCauses.Keys)
         {
@@ -162,6 +167,7 @@ internal sealed class VitalsMonitor : ILaneOwner
         if (_guard?.Refusal is { } refusal)
             findings = [refusal, .. findings.Where(static finding => finding.Kind != NodeFinding.NodeDemoted)];
         if (_services.Standing.FindRefusals?.Invoke(now) is { } refusals) findings = findings.Add(refusals);
+        findings = findings.AddRange(CertificateExpiry.Find(verdict.Survey, _services.Settings.NodeId, agreedMs));
         _services.Standing.SetFindings(findings);
         _log.Follow(findings, now);
     }

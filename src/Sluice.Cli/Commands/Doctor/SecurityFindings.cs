@@ -1,4 +1,5 @@
 using Sluice.Cli.Support.Terminals;
+using Sluice.Metadata.Health;
 using Sluice.Protocol;
 
 namespace Sluice.Cli.Commands.Doctor;
@@ -12,8 +13,6 @@ internal static class SecurityFindings
     private const string LoginCheck = "login";
     private const string CertificateCheck = "certificate";
     private const string LookAtLog = "The log of the broker has the exact reason.";
-
-    private static readonly TimeSpan Soon = TimeSpan.FromDays(14);
 
     public static bool IsRefusal(Finding finding) => finding is { Check: LoginCheck or TlsCheck, Verdict: Verdict.Problem };
 
@@ -35,7 +34,8 @@ internal static class SecurityFindings
     {
         TimeSpan left = certificate.ExpiresAt - TimeProvider.System.GetUtcNow();
         string name = $"The certificate of {owner} ({certificate.Subject})";
-        if (left > Soon) return Finding.Ok(CertificateCheck, $"{name} is valid for {HumanText.FormatCount(left.Days, "more day")}.");
+        if (left > CertificateExpiry.Notice)
+            return Finding.Ok(CertificateCheck, $"{name} is valid for {HumanText.FormatCount(left.Days, "more day")}.");
         string end = left > TimeSpan.Zero ? $"expires in {HumanText.FormatDuration(left)}" : "has expired";
         return Finding.Warning(CertificateCheck, $"{name} {end}.", "Renew it. New connections fail with an expired certificate.");
     }
