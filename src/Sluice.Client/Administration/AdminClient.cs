@@ -148,6 +148,10 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
         IEnumerable<ConfigTarget> targets, CancellationToken cancellationToken) =>
         _configs.DescribeConfigsAsync(targets, cancellationToken);
 
+    public Task<IReadOnlyList<AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>>> DescribeNamedConfigsAsync(
+        IEnumerable<ConfigTarget> targets, IEnumerable<string> names, CancellationToken cancellationToken) =>
+        _configs.DescribeNamedConfigsAsync(targets, [.. names], cancellationToken);
+
     public Task AlterConfigAsync(
         ConfigTarget target, IEnumerable<ConfigChange> changes, bool validateOnly, CancellationToken cancellationToken) =>
         _configs.AlterConfigAsync(target, changes, validateOnly, cancellationToken);

@@ -9,13 +9,17 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
         ConfigTarget target, CancellationToken cancellationToken)
     {
         AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>> result =
-            await calls.RunForOneAsync(target, DescribeAsync, cancellationToken).Stay();
+            await calls.RunForOneAsync(target, (open, token) => DescribeAsync(open, names: null, token), cancellationToken).Stay();
         return result.EnsureSuccess();
     }
 
     public Task<IReadOnlyList<AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>>> DescribeConfigsAsync(
         IEnumerable<ConfigTarget> targets, CancellationToken cancellationToken) =>
-        calls.RunForEachAsync(targets, DescribeAsync, cancellationToken);
+        calls.RunForEachAsync(targets, (open, token) => DescribeAsync(open, names: null, token), cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>>> DescribeNamedConfigsAsync(
+        IEnumerable<ConfigTarget> targets, List<string> names, CancellationToken cancellationToken) =>
+        calls.RunForEachAsync(targets, (open, token) => DescribeAsync(open, names, token), cancellationToken);
 
     public Task AlterConfigAsync(
         ConfigTarget target, IEnumerable<ConfigChange> changes, bool validateOnly, CancellationToken cancellationToken)
@@ -49,18 +53,18 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
     }
 
     private Task<IEnumerable<AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>>> DescribeAsync(
-        IReadOnlyList<ConfigTarget> targets, CancellationToken cancellationToken)
+        IReadOnlyList<ConfigTarget> targets, List<string>? names, CancellationToken cancellationToken)
     {
         return SendAsync<DescribeConfigsResponse, AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>>(
             ApiKey.DescribeConfigs,
             targets,
-            static some => new DescribeConfigsRequest
+            some => new DescribeConfigsRequest
             {
                 Resources =
                 [
-                    .. some.Select(static one => new DescribeConfigsRequestResource
+                    .. some.Select(one => new DescribeConfigsRequestResource
                     {
-                        ResourceType = (sbyte)one.Type, ResourceName = one.Name, ConfigurationKeys = null,
+                        ResourceType = (sbyte)one.Type, ResourceName = one.Name, ConfigurationKeys = names,
                     }),
                 ],
                 IncludeSynonyms = true,

@@ -12,4 +12,7 @@ internal enum HealthArea
     Partitions,
     Storage,
     Clients,
+
+    /// <summary>Whether the cluster would survive the loss of a node or a rack.</summary>
+    Redundancy,
 }

@@ -30,6 +30,7 @@ internal static class HealthJudge
             .. JudgePartitions(partitions, nodes),
             .. snapshot.Storage.Problems.Select(ToFinding),
             .. OldClients.Judge(snapshot.Descriptions),
+            .. new SingleFailures(snapshot).Judge(),
         ];
         return HealthReport.Of(findings) with
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using Sluice.Protocol;
 
 namespace Sluice.Inspection.Health;
 
@@ -15,11 +16,12 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
 {
     private const string TopicsPart = "the topics";
     private const string QuorumPart = "the controllers";
+    private const string MinimumSetting = "min.insync.replicas";
 
     /// <summary>How many brokers get their turn within the time of a step, if none responds.</summary>
     private const int Hedges = 4;
 
-    /// <summary>The settings of a topic are some kilobytes, and all topics may be suspect at once.</summary>
+    /// <summary>So many topics are described a second time. All topics may be suspect at once.</summary>
     private const int MostSuspects = 200;
 
     /// <summary>A fenced broker is usually down, so its silence is no news, and not worth a long wait.</summary>
@@ -60,6 +62,7 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
         var snapshot = new HealthSnapshot(reports.FirstOrDefault()?.View.Cluster ?? cluster)
         {
             Reports = reports.ToDictionary(static report => report.Broker.Id, static report => report.View.Findings ?? []),
+            OlderBrokers = [.. from report in reports where report.View.Findings is null select report.Broker],
             Storage = StorageHealth.Judge([.. from report in reports orderby report.Broker.Id select report.Storage]),
             Descriptions = [.. from report in reports where report.Storage.IsSuccess select report.Storage.Value!],
             Quorum = quorum?.Quorum,
@@ -71,7 +74,8 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
         // The first list may be from a broker that is cut off. Nobody has asked the brokers that it doesn't know of.
         BrokerDescription[] unasked = [.. snapshot.Cluster.Brokers.ExceptBy(cluster.Brokers.Select(IdOf), IdOf)];
         if (unasked.Length > 0) return await ReadAsync(snapshot.Cluster with { Brokers = [.. cluster.Brokers, .. unasked] }, stop);
-        return await LookCloserAsync(snapshot, witnesses, quorum?.Messenger, stop);
+        Task<Dictionary<string, int>> minimums = ReadMinimumsAsync(snapshot.Topics ?? [], witnesses, stop);
+        return await LookCloserAsync(snapshot, witnesses, quorum?.Messenger, stop) with { Minimums = await minimums };
     }
 
     private static int IdOf(BrokerDescription broker) => broker.Id;
@@ -93,6 +97,29 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
         }
     }
 
+    /// <summary>Leaves out the topics whose settings the user may not read, because brokers log each refusal.</summary>
+    private async Task<Dictionary<string, int>> ReadMinimumsAsync(
+        IReadOnlyList<TopicDescription> topics, IAdminClient[] witnesses, CancellationToken stop)
+    {
+        ConfigTarget[] replicated =
+        [
+            .. from topic in topics
+               where topic.Partitions.Any(static partition => partition.Replicas.Count > 1)
+               where topic.AuthorizedOperations?.Contains(AclOperation.DescribeConfigs) != false
+               select ConfigTarget.Topic(topic.Name),
+        ];
+        Dictionary<string, int> minimums = [];
+        if (replicated.Length == 0) return minimums;
+        var described = await AskAnyAsync(
+            MinimumSetting, witnesses, (witness, token) => witness.DescribeNamedConfigsAsync(replicated, [MinimumSetting], token), stop);
+        foreach (var topic in described ?? [])
+        {
+            if (int.TryParse(topic.Value?.GetValueOrDefault(MinimumSetting)?.Value, CultureInfo.InvariantCulture, out int minimum))
+                minimums[topic.Item.Name] = minimum;
+        }
+        return minimums;
+    }
+
     /// <summary>Reads what decides about partitions whose ISR is incomplete. A healthy cluster gets none of these requests.</summary>
     private async Task<HealthSnapshot> LookCloserAsync(
         HealthSnapshot snapshot, IAdminClient[] witnesses, IAdminClient? messenger, CancellationToken stop)
@@ -105,19 +132,10 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
                 select topic.Name).Take(MostSuspects),
         ];
         if (suspects.Length == 0) return snapshot;
-        var readingSettings = AskAnyAsync(
-            "min.insync.replicas", witnesses, (witness, token) => witness.DescribeConfigsAsync(suspects.Select(ConfigTarget.Topic), token),
-            stop);
         IReadOnlyList<PartitionReassignment>? moves = messenger is null
             ? null
             : await AskAnyAsync(
                 "the reassignments", [messenger], static (via, token) => via.ListPartitionReassignmentsAsync(null, token), stop);
-        Dictionary<string, int> minimums = [];
-        foreach (var topic in await readingSettings ?? [])
-        {
-            if (int.TryParse(topic.Value?.GetValueOrDefault("min.insync.replicas")?.Value, CultureInfo.InvariantCulture, out int minimum))
-                minimums[topic.Item.Name] = minimum;
-        }
 
         // A move that has ended since the topics were read is not in the list, so its new replica would seem to have fallen behind.
         var again = await AskAnyAsync(TopicsPart, witnesses, (witness, token) => witness.DescribeTopicsAsync(suspects, token), stop);
@@ -125,7 +143,6 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
             .ToDictionary(static topic => topic.Item, static topic => topic.Value!);
         return snapshot with
         {
-            Minimums = minimums,
             Moves = moves ?? [],
             Topics = [.. snapshot.Topics!.Select(topic => KeepRecovered(topic, newer.GetValueOrDefault(topic.Name)))],
         };

@@ -8,6 +8,9 @@ internal sealed record HealthSnapshot(ClusterDescription Cluster)
     public IReadOnlyDictionary<int, IReadOnlyList<ReportedFinding>> Reports { get; init; } =
         new Dictionary<int, IReadOnlyList<ReportedFinding>>();
 
+    /// <summary>The brokers that have responded, but know no findings: Apache Kafka, and Sluice before 0.4.0.</summary>
+    public IReadOnlyList<BrokerDescription> OlderBrokers { get; init; } = [];
+
     public StorageHealth Storage { get; init; } = StorageHealth.Sound;
 
     /// <summary>What the brokers have said about themselves. It includes the clients that they refuse.</summary>
@@ -16,7 +19,7 @@ internal sealed record HealthSnapshot(ClusterDescription Cluster)
     /// <summary>Null if no broker has described them.</summary>
     public IReadOnlyList<TopicDescription>? Topics { get; init; }
 
-    /// <summary>The <c>min.insync.replicas</c> of the topics that may be below it.</summary>
+    /// <summary>The <c>min.insync.replicas</c> of the topics with several replicas, as far as it could be read.</summary>
     public IReadOnlyDictionary<string, int> Minimums { get; init; } = new Dictionary<string, int>();
 
     public IReadOnlyList<PartitionReassignment> Moves { get; init; } = [];
@@ -41,5 +44,8 @@ internal sealed record HealthSnapshot(ClusterDescription Cluster)
     public IEnumerable<ReportedFinding> NodeFindings => Reports.Values.SelectMany(static findings => findings);
 
     public PartitionRules CreateRules() =>
-        new(Moves, Minimums, NodeFindings.Where(NodeFindingKinds.IsDrain).Select(static finding => finding.Node).ToHashSet());
+        new(Moves, Minimums, NodeFindings.Where(NodeFindingKinds.IsDrain).Select(static finding => finding.Node).ToHashSet())
+        {
+            LeadersThatSpareAdded = Reports.Keys.Except(OlderBrokers.Select(static broker => broker.Id)).ToHashSet(),
+        };
 }

@@ -13,6 +13,9 @@ internal sealed class PartitionRules(
 
     public static PartitionRules Plain { get; } = new([], new Dictionary<string, int>(), []);
 
+    /// <summary>The brokers that, unlike Apache Kafka, don't make writes wait for the replicas that a move is adding.</summary>
+    public IReadOnlyCollection<int> LeadersThatSpareAdded { get; init; } = [];
+
     /// <summary>False for the many partitions that are in sync whatever the rules are.</summary>
     public static bool IsSuspect(PartitionDescription partition) =>
         partition.Leader is null || partition.InSync.Count < partition.Replicas.Count;
@@ -20,10 +23,12 @@ internal sealed class PartitionRules(
     public PartitionState Classify(string topic, PartitionDescription partition)
     {
         if (!IsSuspect(partition)) return PartitionState.InSync;
-        if (partition.Leader is null) return PartitionState.Offline;
+        if (partition.Leader is not { } leader) return PartitionState.Offline;
 
         // As in Kafka, a write never needs more replicas than there are.
-        int needed = Math.Min(minimums.GetValueOrDefault(topic), partition.Replicas.Count);
+        bool sparesAdded = LeadersThatSpareAdded.Contains(leader) && partition.EligibleLeaders is null or [];
+        int replicas = sparesAdded ? ListEstablished(topic, partition).Count : partition.Replicas.Count;
+        int needed = Math.Min(minimums.GetValueOrDefault(topic), replicas);
         if (partition.InSync.Count < needed) return PartitionState.BelowMinimum;
 
         int[] missing = FindMissing(topic, partition);
@@ -33,5 +38,9 @@ internal sealed class PartitionRules(
 
     /// <summary>Returns the replicas that should be in the ISR, but are not. A replica that a move is adding need not be there.</summary>
     public int[] FindMissing(string topic, PartitionDescription partition) =>
-        [.. partition.Replicas.Except(partition.InSync).Except(_adding[new TopicPartition(topic, partition.Id)])];
+        [.. ListEstablished(topic, partition).Except(partition.InSync)];
+
+    /// <summary>Returns the replicas without those that a move is adding.</summary>
+    public IReadOnlyList<int> ListEstablished(string topic, PartitionDescription partition) =>
+        _adding.Count == 0 ? partition.Replicas : [.. partition.Replicas.Except(_adding[new TopicPartition(topic, partition.Id)])];
 }

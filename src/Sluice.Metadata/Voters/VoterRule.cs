@@ -57,15 +57,8 @@ internal static class VoterRule
         return new VoterStep(surplus.Id, IsAddition: false, ExplainRemoval("it", surplus, voters, chosen));
     }
 
-    /// <summary>Returns the racks without which these voters would have no majority, even if all others ran. Sorted.</summary>
-    public static string[] FindCriticalRacks(IReadOnlyCollection<VoterCandidate> voters) =>
-    [
-        .. voters.Select(static voter => voter.Rack).OfType<string>().CountBy(static rack => rack, StringComparer.Ordinal)
-            .Where(rack => rack.Value > CountDispensable(voters.Count)).Select(static rack => rack.Key).Order(StringComparer.Ordinal),
-    ];
-
     /// <summary>Returns how many of so many voters may fail.</summary>
-    public static int CountDispensable(int voters) => (voters - 1) / 2;
+    private static int CountDispensable(int voters) => (voters - 1) / 2;
 
     /// <summary>Three voters that survive the loss of any rack are better than five that don't.</summary>
     private static int ChooseSize(VoterCandidate[] pool)

@@ -32,7 +32,8 @@ internal sealed class ClusterHealth : FriendlyCommand
         Add(_untilHealthy);
         Add(_timeout);
         Remarks = "The exit code is 0 if the cluster is healthy, 1 if it is not, and 5 if it cannot be reached.\n"
-            + "Warnings, such as a drained node, leave it healthy. The verdict comes within 10 seconds.";
+            + "Warnings leave it healthy: a drained node, a certificate that expires soon, or a node or rack whose loss it would not\n"
+            + "survive. The verdict comes within 10 seconds.";
         Examples =
         [
             new("Check the cluster", "sluice cluster health"),

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.Health;
 using Sluice.Metadata.Voters;
 
 namespace Sluice.Cli.Commands.Clusters;
@@ -80,7 +81,9 @@ internal sealed class RemoveCommand : FriendlyCommand
         {
             VoterCandidate[] voters = node.Outlook.PredictWithout(node.Id);
             run.Say($"Node {node.Id} is a voter of the controller quorum. Without it, the voters will be {VoterOutlook.Name(voters)}.");
-            if (node.Outlook.FindWeakness(voters) is { } weakness) run.Warn($"Afterwards, {weakness}.");
+            int[] running = [.. from voter in voters where voter.IsRunning select voter.Id];
+            if (new FailureDomains(node.Cluster).FindCritical(running, FailureDomains.MajorityOf(voters.Length)) is { } failure)
+                run.Warn($"Afterwards, the quorum would not survive {failure.Describe()}.");
         }
         string? rack = node.Cluster.Brokers.FirstOrDefault(broker => broker.Id == node.Id)?.Rack;
         if (rack is not null && !node.Cluster.Brokers.Any(broker => broker.Id != node.Id && broker.Rack == rack))

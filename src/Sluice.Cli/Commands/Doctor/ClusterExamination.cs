@@ -4,6 +4,7 @@ using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection;
 using Sluice.Inspection.Health;
+using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 
 namespace Sluice.Cli.Commands.Doctor;
@@ -40,6 +41,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             CheckAsync(SecurityFindings.PermissionsCheck, LookAtLog, CheckPermissionsAsync),
             ShowAsync(health, static found => [.. ClusterFindings.ShowQuorum(found.Report, found.Snapshot), .. found.JudgeClock()]),
             ShowAsync(health, static found => ClusterFindings.ShowPartitions(found.Report)),
+            ShowAsync(health, static found => ClusterFindings.ShowRedundancy(found.Report, found.Snapshot)),
             .. unfenced.Zip(probes, CheckDisksAsync),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Storage)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Clients)),
@@ -132,7 +134,9 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
         {
             var settings = await admin.Through(reached).DescribeConfigAsync(ConfigTarget.Broker(reached.Id), deadline);
             string? text = settings.GetValueOrDefault(topic.FactorSetting)?.Value;
-            return int.TryParse(text, CultureInfo.InvariantCulture, out int factor) ? [topic.Judge(factor, brokers)] : [];
+            if (!int.TryParse(text, CultureInfo.InvariantCulture, out int factor)) return [];
+            bool grows = settings.GetValueOrDefault(ReplicationGrowth.EnableSetting)?.Value == "true";
+            return [topic.Judge(grows ? ReplicationGrowth.Raise(factor, brokers) : factor, brokers)];
         });
     }
 

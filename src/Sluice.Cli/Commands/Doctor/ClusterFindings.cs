@@ -14,6 +14,7 @@ internal static class ClusterFindings
     public const string StorageCheck = "storage";
     public const string NotChecked = "This was not checked. Ask for the right to describe the cluster.";
 
+    private const string RedundancyCheck = "redundancy";
     private const long FullBytes = 100L << 20;
     private const double LeastFreeShare = 0.1;
 
@@ -45,6 +46,13 @@ internal static class ClusterFindings
     public static Finding[] ShowPartitions(HealthReport report) => Show(report, HealthArea.Partitions) is [_, ..] findings
         ? findings
         : [Finding.Ok(PartitionsCheck, $"{HumanText.FormatCount(report.Partitions ?? 0, "partition")}, none offline or under-replicated.")];
+
+    /// <summary>A cluster that is not healthy may have used up its redundancy, so it gets no assurance.</summary>
+    public static Finding[] ShowRedundancy(HealthReport report, HealthSnapshot snapshot)
+    {
+        if (Show(report, HealthArea.Redundancy) is [_, ..] findings) return findings;
+        return report.IsHealthy && new SingleFailures(snapshot).DescribeSurvival() is { } text ? [Finding.Ok(RedundancyCheck, text)] : [];
+    }
 
     /// <summary>Compares the clock of the active controller with that of this machine. Returns null if it doesn't tell its time.</summary>
     /// <param name="quorum">The response.</param>
@@ -81,6 +89,7 @@ internal static class ClusterFindings
         HealthArea.Quorum => QuorumCheck,
         HealthArea.Partitions => PartitionsCheck,
         HealthArea.Clients => "clients",
+        HealthArea.Redundancy => RedundancyCheck,
         _ => StorageCheck,
     };
 }

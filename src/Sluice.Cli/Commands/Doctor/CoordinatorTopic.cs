@@ -1,5 +1,6 @@
 using Sluice.Cli.Support.Terminals;
 using Sluice.Metadata;
+using Sluice.Metadata.Controller;
 
 namespace Sluice.Cli.Commands.Doctor;
 
@@ -29,7 +30,7 @@ internal sealed record CoordinatorTopic(string Check, string Name, string Factor
                 Check,
                 Verdict.Warning,
                 $"{Users} depend on single brokers: {Name} has partitions with one replica, although the cluster has {brokers} brokers.",
-                "Give them more replicas with kafka-reassign-partitions.");
+                $"Run 'sluice topic alter --all --replicas {Math.Min(brokers, ReplicationGrowth.FullFactor)}'.");
 
     /// <summary>Judges whether the topic, which doesn't exist yet, can be created.</summary>
     /// <param name="factor">How many replicas it would have.</param>

@@ -25,19 +25,6 @@ internal sealed record VoterOutlook(IReadOnlyList<VoterCandidate> Nodes, bool Is
         return [.. kept.Exists(node => node.Id == nodeId) ? VoterRule.Choose(others) : kept];
     }
 
-    /// <summary>Returns sentences that say which single failure would stop a quorum of these voters, or null if none would.</summary>
-    public string? FindWeakness(VoterCandidate[] voters)
-    {
-        int running = voters.Count(static voter => voter.IsRunning);
-        if (running - 1 <= voters.Length / 2) return "the quorum can't do without any of its running controllers";
-
-        // If all nodes are in one rack, nobody expects the cluster to outlast it.
-        bool hasRacks = Nodes.Select(static node => node.Rack).Distinct().Skip(1).Any();
-        return hasRacks && VoterRule.FindCriticalRacks(voters) is [_, ..] racks
-            ? $"the quorum doesn't survive the loss of rack {string.Join(" or ", racks)}"
-            : null;
-    }
-
     /// <summary>Returns what the quorum lacks while the node is stopped, or null if the node doesn't vote.</summary>
     public string? DescribeStop(int nodeId)
     {
