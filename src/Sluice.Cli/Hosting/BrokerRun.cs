@@ -55,10 +55,11 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         {
             if (start == FirstStart.NewCluster && folder.MayFound && settings.Quorum.FoundingNeedsAll)
                 output.Error.WriteLine("The cluster begins when all its first controllers have started and reach one another.");
+            if (start == FirstStart.Join) FolderStorage.FollowRestore(folder, settings, output);
             FolderStorage.Prepare(folder, settings, start);
-            if (folder.MayFound)
+            if (folder.MayFound) _unusedFounder = folder;
+            if (folder.MayFound && !FolderStorage.HasReplicas(settings))
             {
-                _unusedFounder = folder;
                 output.Warn("This node waits for a running cluster. If the cluster has never run, stop the node, "
                     + $"empty {string.Join(", ", settings.Disk.AllDirs)}, and start it with --new-cluster.");
             }

@@ -1,4 +1,5 @@
 using Sluice.Cli.Engines.Membership;
+using Sluice.Metadata.Controller;
 using Sluice.Server.Hosting.Formatting;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
@@ -26,6 +27,24 @@ internal static class FolderStorage
             if (start == FirstStart.NewCluster) EndFounding(folder, settings);
         }
     }
+
+    /// <summary>Lets a copy of the folder from before a restore join the restored cluster. A node with data stays in its own.</summary>
+    public static void FollowRestore(NodeFolder folder, BrokerSettings settings, Output output)
+    {
+        IDisk disk = Machine.Disk(settings);
+        string own = folder.ReadJoining().ClusterId;
+        string? found = settings.Disk.AllDirs.Select(path => LogDirectoryIdentity.Read(disk, path)?.ClusterId).OfType<string>()
+            .FirstOrDefault() ?? RunningQuorum.FindAsync(settings, own).GetAwaiter().GetResult()?.ClusterId;
+        if (found is null || found == own || !ClusterLineage.AreRelated(found, own)) return;
+        folder.WriteIdentity(found);
+        EndFounding(folder, settings);
+        output.Error.WriteLine($"A restore has changed the cluster's id. This node belongs to {found}, and its folder had {own}.");
+    }
+
+    /// <summary>True if the node has replicas, so it doesn't wait for a cluster that was never founded.</summary>
+    public static bool HasReplicas(BrokerSettings settings) => settings.Disk.LogDirs.Where(Directory.Exists)
+        .SelectMany(Directory.EnumerateDirectories)
+        .Any(static path => Path.GetFileName(path) is not ("lost+found" or $"{TopicNames.ClusterMetadata}-0"));
 
     /// <summary>A node that joins calls this only when it has found its cluster, because <c>--join</c> may have been a mistake.</summary>
     public static void EndFounding(NodeFolder folder, BrokerSettings settings)

@@ -19,7 +19,7 @@ internal sealed class QuorumEntry(BrokerSettings settings)
     private readonly Uuid _directoryId =
         LogDirectoryIdentity.Read(Machine.Disk(settings), settings.Disk.MetadataLogDir)!.DirectoryId!.Value;
 
-    private IEnumerable<NodeEndpoint> Endpoints =>
+    private static IEnumerable<NodeEndpoint> ListEndpoints(BrokerSettings settings) =>
         from listener in settings.Listeners.Advertised
         where settings.Listeners.IsController(listener.Name)
         select new NodeEndpoint(listener.Name, listener.Host, listener.Port);
@@ -50,7 +50,7 @@ internal sealed class QuorumEntry(BrokerSettings settings)
     /// <returns>False if the node was a voter already, or is not to make itself one.</returns>
     private async Task<bool> TryAddAsync()
     {
-        await using KafkaClient client = CreateClient();
+        await using KafkaClient client = CreateClient(settings);
         MetadataQuorum quorum = await client.Admin.DescribeMetadataQuorumAsync();
         QuorumNode? known = quorum.Voters.FirstOrDefault(voter => voter.Id == settings.NodeId);
         if (known is null ? quorum.Voters.Count >= VoterRule.MaxVoters : known.DirectoryId == _directoryId) return false;
@@ -58,11 +58,12 @@ internal sealed class QuorumEntry(BrokerSettings settings)
             && VoterSurvey.IsManagedBy(await client.Admin.DescribeConfigAsync(ConfigTarget.Broker(quorum.LeaderId)));
         if (isManaged) return false;
         if (known is not null) await client.Admin.RemoveVoterAsync(known.Id, known.DirectoryId);
-        await client.Admin.AddVoterAsync(settings.NodeId, _directoryId, Endpoints);
+        await client.Admin.AddVoterAsync(settings.NodeId, _directoryId, ListEndpoints(settings));
         return true;
     }
 
-    private KafkaClient CreateClient()
+    /// <summary>Creates a client for the controllers, with the node's certificate.</summary>
+    public static KafkaClient CreateClient(BrokerSettings settings)
     {
         var properties = new ClientProperties { UsesJaasFile = false };
         foreach (RawSetting setting in settings.Properties.All)
@@ -71,7 +72,7 @@ internal sealed class QuorumEntry(BrokerSettings settings)
         }
 
         // The servers in the file may all be gone. This node knows the present ones by now.
-        IEnumerable<string> servers = Endpoints.Take(1).Select(static own => HumanText.FormatAddress(own.Host, own.Port))
+        IEnumerable<string> servers = ListEndpoints(settings).Take(1).Select(static own => HumanText.FormatAddress(own.Host, own.Port))
             .Union(settings.Quorum.BootstrapServers.Select(static server => HumanText.FormatAddress(server.Host, server.Port)));
         properties.Set("bootstrap.controllers", string.Join(',', servers));
         return properties.Set("security.protocol", "SSL").CreateClient<ClientConfig>(Output.Nowhere);

@@ -12,6 +12,10 @@ namespace Sluice.Cli.Hosting;
 /// </summary>
 internal static class SettingsLoader
 {
+    /// <summary>Returns the <c>server.properties</c> of a folder that has one, and any other path as it is.</summary>
+    public static string FindFile(string path) =>
+        path.Length > 0 && Path.Combine(path, NodeFolder.SettingsName) is var file && File.Exists(file) ? file : path;
+
     /// <summary>Loads the settings of a <c>server.properties</c>.</summary>
     /// <param name="path">The file.</param>
     /// <param name="overrides">The values of <c>--override</c>, each <c>key=value</c>.</param>

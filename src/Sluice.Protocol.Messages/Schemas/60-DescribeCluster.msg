@@ -3,6 +3,7 @@ request DescribeCluster key 60 v0-2 flexible v0+
   IncludeClusterAuthorizedOperations  bool
   EndpointType                        int8          v1+ =1 strict
   IncludeFencedBrokers                bool          v2+ strict
+  IncludeMetadata                     bool          v0+ tag10120  # only Sluice: for a backup
   IncludeFindings                     bool          v0+ tag21340  # only Sluice
   Vitals                              bytes?        v0+ tag21341 =null  # only Sluice: the NodeVitals of a node that probes this one
 
@@ -20,6 +21,8 @@ response DescribeCluster key 60 v0-2 flexible v0+
     Rack      string?       =null
     IsFenced  bool          v2+
   ClusterAuthorizedOperations  int32         =-2147483648
+  Metadata                     bytes?        v0+ tag10120 =null  # only Sluice: a snapshot, if the request has IncludeMetadata
+  MetadataEndOffset            int64         v0+ tag10121
   Findings                     []Finding?    v0+ tag21340 =null  # only Sluice, and only if the request has IncludeFindings
     Kind          string
     NodeId        int32  # the culprit
@@ -34,3 +37,4 @@ response DescribeCluster key 60 v0-2 flexible v0+
     IsFenced        bool   # the prober, in that image
     IsDemoted       bool
     Vitals          bytes?  =null
+    IsOtherCluster  bool    v0+ tag10120

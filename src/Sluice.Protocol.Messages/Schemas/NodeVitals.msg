@@ -35,3 +35,4 @@ data NodeVitals v0 flexible v0+
     Subject      string  # quoted
     IsAuthority  bool
     ExpiresAtMs  int64
+  ClusterId          string  v0+ tag10120  # empty from release 0.3.0

@@ -4,6 +4,7 @@ using Sluice.Server.Admin.Security;
 using Sluice.Server.Admin.Topics;
 using Sluice.Server.Quorum;
 using Sluice.Server.Requests;
+using Sluice.Server.Runtime;
 using Sluice.Server.Vitals;
 
 namespace Sluice.Server.Admin;
@@ -11,7 +12,7 @@ namespace Sluice.Server.Admin;
 /// <summary>Lists the APIs for administrators, which brokers and controllers serve.</summary>
 internal static class AdminApis
 {
-    public static RequestHandler[] All(MetadataDriver metadata, VitalsMonitor vitals) =>
+    public static RequestHandler[] All(MetadataDriver metadata, VitalsMonitor vitals, BlockingPool? pool = null) =>
     [
         new SaslHandshakeHandler(),
         new SaslAuthenticateHandler(),
@@ -35,7 +36,7 @@ internal static class AdminApis
         new AddRaftVoterHandler(metadata),
         new RemoveRaftVoterHandler(metadata),
         new UpdateFeaturesHandler(metadata),
-        new DescribeClusterHandler(() => metadata.LeaderId, vitals),
+        new DescribeClusterHandler(() => metadata.LeaderId, vitals, pool),
         new UnregisterBrokerHandler(metadata),
         new UnregisterControllerHandler(metadata),
     ];

@@ -30,7 +30,7 @@ internal static class ServedApis
         [
             .. GroupApis.All(parts.Groups, parts.TopicCreation),
             .. TransactionApis.All(parts.Transactions, parts.TopicCreation),
-            .. AdminApis.All(parts.Metadata, parts.Vitals),
+            .. AdminApis.All(parts.Metadata, parts.Vitals, pool),
             .. ReplicaApis.All(parts, directories, pool),
             .. TelemetryApis.All(telemetry, pool),
             .. ShareApis.All(parts.Groups, parts.ShareStates, parts.Sharing),

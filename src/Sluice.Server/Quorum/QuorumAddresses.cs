@@ -9,6 +9,7 @@ namespace Sluice.Server.Quorum;
 /// </summary>
 internal sealed class QuorumAddresses(BrokerSettings settings, Func<VoterSet> voters)
 {
+    private readonly HashSet<(string Host, int Port)> _otherClusters = [];
     private (int Id, string Host, int Port)? _leader;
 
     /// <summary>The listener of the controllers to which this node connects.</summary>
@@ -47,4 +48,17 @@ internal sealed class QuorumAddresses(BrokerSettings settings, Func<VoterSet> vo
         VoterEndpoint? best = endpoints.FirstOrDefault(one => one.Name == Listener) ?? (endpoints.Count > 0 ? endpoints[0] : null);
         return best is null ? null : (best.Host, best.Port);
     }
+
+    /// <summary>A controller has responded to a fetch.</summary>
+    public void OnFetched((string Host, int Port) address, bool isOtherCluster)
+    {
+        if (isOtherCluster) _otherClusters.Add(address);
+        else _otherClusters.Remove(address);
+    }
+
+    /// <summary>
+    /// True if another cluster has taken the address, as after a restore. Its controller would accept heartbeats, the registrations of
+    /// controllers and forwarded requests from here, because these name no cluster.
+    /// </summary>
+    public bool IsOtherCluster((string Host, int Port) address) => _otherClusters.Contains(address);
 }

@@ -121,6 +121,7 @@ internal sealed class RaftPeers(
     private void OnFetched(PeerConnection connection, RaftError error)
     {
         (string Host, int Port) address = (connection.Host, connection.Port);
+        if (error != RaftError.BrokerNotAvailable) addresses.OnFetched(address, error == RaftError.InconsistentClusterId);
         bool isRefusal = error is RaftError.InconsistentClusterId or RaftError.UnknownTopicId or RaftError.UnknownTopicOrPartition
             or RaftError.ClusterAuthorizationFailed or RaftError.NotController;
         if (isRefusal) _refusals[address] = error;

@@ -178,7 +178,7 @@ internal sealed class ExchangeLink(
     {
         Instant sentAt = _writtenAt ?? _sentAt!.Value;
         _sentAt = _writtenAt = null;
-        if (response is null)
+        if (response is null or { Probe.IsOtherCluster: true })
         {
             OnFailed();
             return;

@@ -39,6 +39,7 @@ internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadO
         var vitals = new NodeVitals
         {
             NodeId = services.Settings.NodeId,
+            ClusterId = services.View.Current.ClusterId,
             MetadataOffset = image.Provenance.Offset,
             IsRefusingClients = services.Standing.IsRefusingClients,
             ClockOffsetMs = services.Standing.IsClockWrong ? clockOffsetMs : 0,

@@ -66,7 +66,10 @@ internal sealed class BackupCreate : FriendlyCommand
             throw new CommandFailedException($"The backup {previous.Name} is from the future. Correct the clock, or delete that file.");
         using var work = new LongWork(run.Terminal, "the copy of the records", HumanText.FormatCount);
         var logs = new LogCopies(client, folder, run.Get(_full) ? null : previous) { Work = work, SkipsOffline = run.Get(_skipsOffline) };
-        var metadata = new MetadataCopy(client.Admin, controllers ?? client, clusterId, directory);
+        var metadata = new MetadataCopy(client.Admin, controllers ?? client, clusterId, directory)
+        {
+            Brokers = (login ?? directory) is null ? new BrokerMetadata(client, clusterId) : null,
+        };
         Manifest manifest = await new ClusterCopy(client.Admin, metadata, logs, folder).RunAsync(clusterId, warning =>
         {
             work.Clear();

@@ -1,12 +1,11 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Backups;
+using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Support.Terminals;
-using Sluice.Server.Hosting;
 using Sluice.Server.Hosting.Formatting;
 using Sluice.Server.Settings;
-using Sluice.Storage.Remote;
 
 namespace Sluice.Cli.Commands.Backups;
 
@@ -14,7 +13,7 @@ namespace Sluice.Cli.Commands.Backups;
 internal sealed class BackupRestore : FriendlyCommand
 {
     private readonly BackupPlace _place;
-    private readonly Argument<string> _file = new("FILE") { Description = "The server.properties of the new node." };
+    private readonly Argument<string> _file = new("FILE") { Description = "The node's folder from 'cluster init', or a server.properties." };
     private readonly Option<string?> _backup = Text("--backup", "NAME", "Restores this backup, and not the newest.");
     private readonly Option<string?> _time = Text("--to-time", "TIME", "Restores the last backup up to a time, such as 2026-01-01T10:00.");
     private readonly Option<string?> _brokers = Text("--brokers", "IDS", "All brokers of the new cluster, if they differ from the old.");
@@ -25,95 +24,106 @@ internal sealed class BackupRestore : FriendlyCommand
     private readonly Option<bool> _keepsRecords = new("--keep-old-records") { Description = "Sets retention.ms=-1 for all topics." };
     private readonly Option<bool> _isLate = new("--late") { Description = "Other restored nodes already use the tiered storage." };
 
+    private readonly Option<int?> _attempt = new("--attempt")
+    {
+        HelpName = "N", Description = "2, 3 and so on if this backup was restored before. The cluster then refuses the earlier nodes.",
+    };
+
     public BackupRestore() : base("restore", "Fills the empty directories of a node, in place of kafka-storage format.", SharedFlags.None)
     {
         _place = new BackupPlace(this);
         Add(_file);
         foreach (Option one in (Option[])[_backup, _time, _brokers, _clusterId, _keepsRecords, _standalone, _controllers, _joins]) Add(one);
         Add(_isLate);
+        Add(_attempt);
         Examples =
         [
+            new("Restore a node from 'cluster init' or 'add'", "sluice backup restore /mnt/backups node-1"),
             new("Restore all on one node", "sluice backup restore /mnt/backups server.properties --standalone --brokers 1"),
             new("Go back in time, on each node", "sluice backup restore /mnt/backups server.properties --to-time 2026-01-01T10:00Z"),
         ];
     }
 
-    protected override Task<int> RunAsync(CommandRun run)
+    protected override async Task<int> RunAsync(CommandRun run)
     {
         InputText.AllowOne((_standalone.Name, run.Get(_standalone)),
             (_controllers.Name, run.Get(_controllers) is not null), (_joins.Name, run.Get(_joins)));
         using IBackupFiles files = _place.Open(run);
-        var folder = new BackupFolder(files);
-        Manifest manifest = ChooseBackup(run, folder);
-        var plan = new RestorePlan(folder, manifest, InputText.ParseNumbers(_brokers.Name, run.Get(_brokers) is { } ids ? [ids] : []));
+        var backups = new BackupFolder(files);
+        Manifest manifest = ChooseBackup(run, backups);
+        int[] brokers = InputText.ParseNumbers(_brokers.Name, run.Get(_brokers) is { } ids ? [ids] : []);
         if (run.Get(_clusterId) is not null && run.Get(_backup) is null)
             throw CommandFailedException.Usage($"--cluster-id needs --backup, so that all nodes get the same, such as {manifest.Name}.");
-        BrokerSettings settings = SettingsLoader.LoadFile(run.Get(_file), [], run.Terminal);
-        Check(settings, plan);
+        string file = SettingsLoader.FindFile(run.Get(_file));
+        BrokerSettings settings = SettingsLoader.LoadFile(file, [], run.Terminal);
+        var restore = new NodeRestore(backups, manifest, settings, run.Terminal) { KeepsOldRecords = run.Get(_keepsRecords) };
+        if (NodeFolder.Around(file) is not { } folder) return RestoreWithFlags(run, restore, brokers);
 
-        int replicas = 0;
-        using var work = new LongWork(run.Terminal, "the records of the backup", HumanText.FormatSize);
-        var logs = new LogRestore(folder, plan, Machine.Disk(settings), manifest.Time.ToUnixTimeMilliseconds()) { Work = work };
+        // Scripts for release 0.3.0 name the file in the folder, and give flags to all controllers of a dynamic quorum.
+        bool hasFlags = run.Get(_standalone) || run.Get(_joins) || (run.Get(_controllers) ?? run.Get(_clusterId)) is not null;
+        bool needsFlags = settings.IsController && settings.Quorum.Voters.Count == 0;
+        if (file == run.Get(_file) && (hasFlags || !needsFlags))
+        {
+            run.Warn($"'sluice cluster add' knows the restored cluster only if you name the folder {folder.Location} instead of its file.");
+            return RestoreWithFlags(run, restore, brokers);
+        }
+        return hasFlags
+            ? throw CommandFailedException.Usage("A node's folder decides the voters and the cluster's id. Leave out the flags for these.")
+            : await RestoreFolderAsync(run, folder, restore, brokers);
+    }
+
+    private static Option<string?> Text(string name, string value, string description) =>
+        new(name) { Description = description, HelpName = value };
+
+    private static void Report(CommandRun run, NodeRestore restore, int replicas)
+    {
+        run.Say($"Restored node {restore.Settings.NodeId} from the backup {restore.Manifest.Name}, "
+            + $"with {HumanText.FormatCount(replicas, "replica")}.");
+        BackupCommands.WarnOfDoubt(run, restore.Manifest);
+        if (DateTimeOffset.UtcNow - restore.Manifest.Time is { TotalHours: >= 1 } age && !restore.KeepsOldRecords)
+        {
+            run.Warn($"The backup is {HumanText.FormatDuration(age)} old. Records that have expired since are deleted soon after the start."
+                + "\nTo prevent that, restore with --keep-old-records.");
+        }
+    }
+
+    private async Task<int> RestoreFolderAsync(CommandRun run, NodeFolder folder, NodeRestore restore, int[] brokers)
+    {
+        var node = new FolderRestore(folder, restore, brokers, run.Get(_attempt) ?? 1);
+        NodeRestore.RequireEmpty(restore.Settings.Disk.AllDirs);
+        RunningQuorum? running;
+        using (run.Terminal.Waits.For("controllers that may still run"))
+            running = await node.FindRunningAsync();
+        Report(run, restore, node.Run(running, run.Get(_isLate)));
+        if (node.Plan.Administrator is { } admin) run.Say($"The user {admin.Name} has the password of admin.properties, not the backup's.");
+        if (restore.Settings.Int("transaction.state.log.replication.factor") is var factor && factor > node.Plan.Brokers.Count)
+            run.Warn($"The folder's replication factors need {factor} brokers. Until so many run, transactions and new topics may fail.");
+        return run.Finish($"The cluster has the id {node.ClusterId}. Restore the nodes {string.Join(", ", node.Plan.Brokers)}, "
+            + $"each of which must print this id.\nStart this one with 'sluice server {folder.Location}'. "
+            + $"The cluster begins when these voters run: {string.Join(", ", node.Voters.Select(static voter => voter.Id))}.");
+    }
+
+    private int RestoreWithFlags(CommandRun run, NodeRestore restore, int[] brokers)
+    {
+        int attempt = run.Get(_attempt) ?? 1, id = restore.Settings.NodeId;
+        var plan = new RestorePlan(restore.Backups, restore.Manifest, brokers) { Variant = attempt == 1 ? null : $"{attempt}" };
+        if (restore.IsBroker != plan.Brokers.Contains(id))
+        {
+            throw CommandFailedException.Usage($"Node {id} is {(restore.IsBroker ? "a" : "no")} broker, but the partitions "
+                + $"would go to {string.Join(", ", plan.Brokers)}.\nList the brokers of the new cluster with --brokers.");
+        }
+        NodeRestore.RequireEmpty(restore.Settings.Disk.AllDirs);
         var request = new FormatRequest
         {
             ClusterId = run.Get(_clusterId) ?? plan.ClusterId,
             Standalone = run.Get(_standalone),
             InitialControllers = run.Get(_controllers),
             NoInitialControllers = run.Get(_joins),
-            RestoredMetadata = plan.CreateMetadata(run.Get(_keepsRecords)),
-            RestoreLogs = () => replicas = IsBroker(settings) ? logs.Run(settings.NodeId, settings.Disk.LogDirs) : 0,
         };
-        if (!run.Get(_isLate)) RequireUnusedStore(run, settings, request.ClusterId);
-        DevelopmentStorage.CreateFormatter(settings).Format(request, TextWriter.Null);
-        work.Clear();
-
-        run.Say($"Restored node {settings.NodeId} from the backup {manifest.Name}, with {HumanText.FormatCount(replicas, "replica")}.");
-        BackupCommands.WarnOfDoubt(run, manifest);
-        if (DateTimeOffset.UtcNow - manifest.Time is { TotalHours: >= 1 } age && !run.Get(_keepsRecords))
-        {
-            run.Warn($"The backup is {HumanText.FormatDuration(age)} old. Records that have expired since are deleted soon after the start."
-                + "\nTo prevent that, restore with --keep-old-records.");
-        }
-        return Task.FromResult(run.Finish($"The cluster has the id {request.ClusterId}, and needs these brokers: "
-            + $"{string.Join(", ", plan.Brokers)}. Restore each of its nodes, and then start them."));
-    }
-
-    private static Option<string?> Text(string name, string value, string description) =>
-        new(name) { Description = description, HelpName = value };
-
-    private static bool IsBroker(BrokerSettings settings) => settings.Roles.HasFlag(ProcessRoles.Broker);
-
-    private static void Check(BrokerSettings settings, RestorePlan plan)
-    {
-        if (IsBroker(settings) != plan.Brokers.Contains(settings.NodeId))
-        {
-            throw CommandFailedException.Usage($"Node {settings.NodeId} is {(IsBroker(settings) ? "a" : "no")} broker, but the partitions "
-                + $"would go to {string.Join(", ", plan.Brokers)}.\nList the brokers of the new cluster with --brokers.");
-        }
-        foreach (string directory in settings.Disk.AllDirs.Where(Directory.Exists))
-        {
-            if (Directory.EnumerateFileSystemEntries(directory).Any(static entry => Path.GetFileName(entry) != "lost+found"))
-                throw new CommandFailedException($"{directory} is not empty, so nothing was restored.\nMove away what is in it.");
-        }
-    }
-
-    /// <summary>Each restore of a backup gets the same ids, so it would take over what an earlier one has uploaded and deleted.</summary>
-    private static void RequireUnusedStore(CommandRun run, BrokerSettings settings, string clusterId)
-    {
-        if (settings.RemoteStore is not { } address) return;
-        try
-        {
-            using IRemoteStore store =
-                address.Kind == StoreKind.Folder ? new FolderStore(Machine.Disk(settings), address.Place) : Machine.OpenCloudStore(address);
-            if (store.List($"{clusterId}/").Count == 0) return;
-        }
-        catch (IOException failure)
-        {
-            run.Warn($"{failure.Message}\nBefore you start the nodes, make sure that the tiered storage has no folder {clusterId}.");
-            return;
-        }
-        throw new CommandFailedException($"A cluster with the id {clusterId} has already used {address}, so nothing was restored."
-            + "\nChoose another sluice.remote.storage.url. If that cluster is running and waits for this node, add --late.");
+        if (!run.Get(_isLate)) restore.RequireUnusedStore(request.ClusterId);
+        Report(run, restore, restore.Run(plan, request));
+        return run.Finish($"The cluster has the id {request.ClusterId}, and needs these brokers: "
+            + $"{string.Join(", ", plan.Brokers)}. Restore each of its nodes, and then start them.");
     }
 
     private Manifest ChooseBackup(CommandRun run, BackupFolder folder)

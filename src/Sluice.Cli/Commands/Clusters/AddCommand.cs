@@ -29,7 +29,7 @@ internal sealed class AddCommand : FriendlyCommand
         ChosenCluster chosen = ChooseCluster(run, folder);
         await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(run.Terminal);
         ClusterDescription cluster = await client.Admin.DescribeClusterAsync();
-        if (cluster.Id != folder.ClusterId)
+        if (!ClusterLineage.AreRelated(cluster.Id, folder.ClusterId))
             throw new CommandFailedException($"{chosen.Address} is the cluster {cluster.Id}, but the folder is for {folder.ClusterId}.");
         MetadataQuorum quorum = await client.Admin.DescribeMetadataQuorumAsync();
         NodePlace[] existing = [.. cluster.Brokers.Select(static broker => new NodePlace(broker.Host, broker.Port, broker.Rack))];
@@ -43,6 +43,7 @@ internal sealed class AddCommand : FriendlyCommand
         {
             // The cluster runs, so a folder that is copied again from here must not found it again.
             foreach (int id in written.Keys) folder.FolderOf(id).ForbidFounding();
+            folder.Follow(cluster.Id);
             await new VoterAdoption(client.Admin, folder, run).RunAsync(cluster, quorum);
             folder.Add(nodes, ListControllers(quorum, written.IntersectBy(members, static node => node.Key)));
             BootstrapLists.Replace(run, folder, existing.Concat(places).Select(static place => place.ClientAddress));

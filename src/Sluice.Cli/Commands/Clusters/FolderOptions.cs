@@ -40,11 +40,13 @@ internal sealed class FolderOptions
     public ClusterFolder? FindFor(CommandRun run, string? clusterId)
     {
         if (run.Get(Folder) is null)
-            return new ClusterFolder(DefaultFolder) is { Exists: true } own && own.ClusterId == clusterId ? own : null;
+            return new ClusterFolder(DefaultFolder) is { Exists: true } own && IsFor(own) ? own : null;
         ClusterFolder folder = Open(run);
-        return folder.ClusterId == clusterId
+        return IsFor(folder)
             ? folder
             : throw new CommandFailedException($"This is the cluster {clusterId}, but {ReadPath(run)} is for {folder.ClusterId}.");
+
+        bool IsFor(ClusterFolder candidate) => ClusterLineage.AreRelated(candidate.ClusterId, clusterId);
     }
 
     public ClusterFolder Open(CommandRun run) => new ClusterFolder(ReadPath(run)) is { Exists: true } folder

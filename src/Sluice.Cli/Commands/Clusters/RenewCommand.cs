@@ -26,6 +26,7 @@ internal sealed class RenewCommand : FriendlyCommand
             if (!run.IsDryRun) folder.IssueCertificate(id, place);
             table.Add(id, place.Host, folder.FolderOf(id).Files[NodeFolder.KeyStoreName]);
         }
+        if (!run.IsDryRun) folder.ShareRoster();
         run.Print(table);
         return Task.FromResult(run.Finish(run.IsDryRun
             ? "Would replace these files."

@@ -24,7 +24,7 @@ internal sealed class ConfigCheck : FriendlyCommand
 
     protected override Task<int> RunAsync(CommandRun run)
     {
-        string file = run.Get(_file);
+        string file = SettingsLoader.FindFile(run.Get(_file));
         (IReadOnlyList<SettingProblem> errors, IReadOnlyList<SettingProblem> warnings) = Check(file);
         var table = new Table("setting", "severity", "origin", "problem");
         foreach (SettingProblem one in errors) table.Add(one.Setting, (Cell)"error" with { Tint = Tint.Red }, one.Origin, one.Message);

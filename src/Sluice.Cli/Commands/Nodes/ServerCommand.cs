@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
-using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Support.Terminals;
 
@@ -72,7 +71,6 @@ internal static class ServerCommand
             // The container image sets this to the words of Kafka's log for which other programs wait.
             Hints = Environment.GetEnvironmentVariable("SLUICE_READY_TEXT") is { } text ? [text] : [],
         };
-        string inFolder = Path.Combine(file, NodeFolder.SettingsName);
-        return run.Run(file.Length > 0 && File.Exists(inFolder) ? inFolder : file, overrides, start);
+        return run.Run(SettingsLoader.FindFile(file), overrides, start);
     }
 }

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
 
@@ -11,6 +13,7 @@ namespace Sluice.Cli.Commands.Users;
 /// </summary>
 internal sealed class UserPassword : FriendlyCommand
 {
+    private readonly FolderOptions _folder = new();
     private readonly bool _isNew;
     private readonly Argument<string> _user;
     private readonly Option<string> _mechanism = new("--mechanism")
@@ -32,6 +35,7 @@ internal sealed class UserPassword : FriendlyCommand
         Add(_user);
         if (isNew) Add(_mechanism.AcceptOnlyFromAmong(ScramNames.All));
         Add(_iterations);
+        if (!isNew) Add(_folder.Folder);
         Examples =
         [
             new("Type the password, which is not shown", $"sluice user {Name} alice"),
@@ -51,11 +55,18 @@ internal sealed class UserPassword : FriendlyCommand
         IReadOnlyList<ScramCredential> wanted = Choose(run, user, await client.Admin.ListScramCredentialsAsync(user));
         string subject = $"the {(_isNew ? "user" : "password of")} \"{user}\" for "
             + string.Join(" and ", wanted.Select(static one => ScramNames.Format(one.Mechanism)));
+        ClusterFolder? folder = _isNew ? null : _folder.FindFor(run, (await client.Admin.DescribeClusterAsync()).Id);
         if (run.IsDryRun) return run.Finish($"Would {(_isNew ? "create" : "change")} {subject}.");
         string password = ReadPassword(run.Terminal);
-        foreach (ScramCredential one in wanted)
+
+        // Once the command's own credential has changed, it can't open another connection.
+        string? ownMechanism = SavedLogin.FindMechanism(run.Cluster!.Properties.Values);
+        foreach (ScramCredential one in wanted.OrderBy(credential => ScramNames.Format(credential.Mechanism) == ownMechanism))
             await client.Admin.SetScramCredentialAsync(user, one.Mechanism, password, iterations ?? one.Iterations);
-        return run.Finish(_isNew ? $"Created {subject}. 'sluice acl grant' gives permissions." : $"Changed {subject}.");
+        if (_isNew) return run.Finish($"Created {subject}. 'sluice acl grant' gives permissions.");
+        run.Say($"Changed {subject}.");
+        new SavedPasswords(run, run.Cluster, user, password).Update(folder);
+        return ExitCode.Ok;
     }
 
     private static string ReadPassword(Terminal terminal)

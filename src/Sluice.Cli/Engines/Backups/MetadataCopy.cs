@@ -20,10 +20,14 @@ internal sealed class MetadataCopy(IAdminClient admin, KafkaClient controllers, 
 
     private readonly MetadataReplay _replay = new();
 
+    /// <summary>Is asked before the controller, unless it is null.</summary>
+    public BrokerMetadata? Brokers { get; init; }
+
     /// <summary>Returns an image with all that was committed before this call.</summary>
     public async Task<MetadataImage> ReadAsync()
     {
         MetadataQuorum quorum = await admin.DescribeMetadataQuorumAsync();
+        if (_replay.End == 0 && Brokers is not null && await Brokers.ReadAsync(quorum) is { } image) return image;
         try
         {
             if (directory is null) await FetchAsync(quorum);
@@ -31,6 +35,7 @@ internal sealed class MetadataCopy(IAdminClient admin, KafkaClient controllers, 
         }
         catch (KafkaException e) when (_replay.End == 0)
         {
+            if (Brokers is { WasDenied: true }) NodeLink.ThrowIfFailed((short)ErrorCode.ClusterAuthorizationFailed, "the metadata");
             throw new CommandFailedException($"Cannot read the metadata from the active controller.\n{e.Error.Reason}\n{Advice}");
         }
         return _replay.End >= quorum.HighWatermark && quorum.HighWatermark > 0

@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
+using Sluice.Base;
 using Sluice.Inspection;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Placement;
 using Sluice.Metadata.Records;
 using Sluice.Metadata.Snapshots;
 using Sluice.Protocol.Messages;
@@ -18,6 +20,10 @@ internal sealed class RestorePlan
     /// <summary>The controller writes the first records as one batch of at most 8 MiB, and adds a few of its own.</summary>
     private const int MaxMetadataBytes = (8 << 20) - (256 << 10);
 
+    /// <summary>Cluster-wide settings that name brokers of the lost cluster. A drained one would never lead in the new cluster.</summary>
+    private static readonly string[] BrokerLists = [DemotedBrokers.SickSetting, DemotedBrokers.DrainedSetting, "sluice.balance.brokers"];
+
+    private readonly Dictionary<(Uuid Topic, int Factor), List<List<int>>> _placements = [];
     private readonly MetadataImage _image;
     private readonly ILookup<(string, int), SavedLog> _logs;
     private readonly string _seed;
@@ -25,9 +31,7 @@ internal sealed class RestorePlan
     /// <summary>Plans for these brokers, or for those of the saved cluster if there are none.</summary>
     public RestorePlan(BackupFolder folder, Manifest manifest, int[] brokers)
     {
-        var loader = new MetadataLoader();
-        loader.LoadSnapshot(SnapshotFormat.Read(folder.Read(manifest.Metadata)).Records, Provenance.None);
-        _image = loader.Image;
+        _image = ReadImage(folder, manifest);
         _logs = manifest.Logs.ToLookup(static log => (log.TopicId, log.Partition));
         Brokers = brokers.Length > 0 ? [.. brokers.Distinct().Order()] : [.. _image.Cluster.Brokers.Keys];
         _seed = $"{manifest.ClusterId} {manifest.Name} {string.Join(',', Brokers)}";
@@ -39,6 +43,15 @@ internal sealed class RestorePlan
 
     public IReadOnlyList<int> Brokers { get; }
 
+    /// <summary>The rack of each broker, or null if they are not known.</summary>
+    public IReadOnlyDictionary<int, string?>? Racks { get; init; }
+
+    /// <summary>A credential that replaces all those that its user has in the backup, or null.</summary>
+    public UserScramCredentialRecord? Administrator { get; init; }
+
+    /// <summary>All else on which the nodes must agree, besides the backup and the brokers. It changes all ids.</summary>
+    public string? Variant { get; init; }
+
     /// <summary>Nodes from different backups, or for different brokers, get different ids and refuse each other.</summary>
     public string ClusterId => DeriveId(Uuid.Zero).ToString();
 
@@ -46,10 +59,17 @@ internal sealed class RestorePlan
 
     public IEnumerable<SavedLog> Logs => _logs.SelectMany(static logs => logs);
 
+    public static MetadataImage ReadImage(BackupFolder folder, Manifest manifest)
+    {
+        var loader = new MetadataLoader();
+        loader.LoadSnapshot(SnapshotFormat.Read(folder.Read(manifest.Metadata)).Records, Provenance.None);
+        return loader.Image;
+    }
+
     /// <summary>Topics get new ids, so that neither clients nor later backups take the new logs for the old ones.</summary>
     public Uuid DeriveId(Uuid old)
     {
-        Uuid hash = Uuid.Read(SHA256.HashData(Encoding.UTF8.GetBytes($"{_seed} {old}")));
+        Uuid hash = Uuid.Read(SHA256.HashData(Encoding.UTF8.GetBytes($"{_seed} {old}{Variant}")));
         return hash with { High = hash.High >> 1 }; // As text, it must not begin with a hyphen.
     }
 
@@ -66,9 +86,11 @@ internal sealed class RestorePlan
     {
         PartitionImage old = topic.Partitions[partition];
         List<int> replicas = [.. old.Replicas.Except(old.RemovingReplicas)];
-        if (replicas.Count > 0 && Brokers.SequenceEqual(_image.Cluster.Brokers.Keys) && replicas.All(Brokers.Contains)) return replicas;
+        if (replicas.Count > 0 && HasSavedBrokers() && replicas.All(Brokers.Contains)) return replicas;
+        int factor = Math.Clamp(replicas.Count, 1, Brokers.Count);
+        if (Racks is not null) return PlaceInRacks(topic, factor, Racks)[partition];
         int first = (int)(topic.Id.Low % (ulong)Brokers.Count) + partition;
-        return [.. Enumerable.Range(first, Math.Clamp(replicas.Count, 1, Brokers.Count)).Select(i => Brokers[i % Brokers.Count])];
+        return [.. Enumerable.Range(first, factor).Select(i => Brokers[i % Brokers.Count])];
     }
 
     /// <summary>Returns what a group has committed in the new cluster, or null if the topic is gone. Its expiry begins again.</summary>
@@ -93,6 +115,7 @@ internal sealed class RestorePlan
             records.AddRange(topic.Partitions.Select((_, partition) => CreatePartition(topic, partition)));
         }
         records.AddRange(ImageWriter.Write(_image).Where(IsKept));
+        if (Administrator is not null) records.Add(MetadataRecord.V0(Administrator));
         if (keepsOldRecords) records.AddRange(Topics.Where(static topic => !TopicNames.IsInternal(topic.Name)).Select(EndRetention));
         records.Add(MetadataRecord.V0(
             new ProducerIdsRecord { BrokerId = -1, NextProducerId = _image.ProducerIds.NextProducerId + SkippedProducerIds }));
@@ -109,13 +132,25 @@ internal sealed class RestorePlan
         Value = "-1",
     });
 
-    /// <summary>What is about single nodes is left out, because the new ones have other addresses and files.</summary>
-    private static bool IsKept(MetadataRecord record) => record.Message switch
+    private bool HasSavedBrokers() => Brokers.SequenceEqual(_image.Cluster.Brokers.Keys)
+        && (Racks is null || _image.Cluster.Brokers.Values.All(broker => broker.Rack == Racks[broker.Id]));
+
+    private List<List<int>> PlaceInRacks(TopicImage topic, int factor, IReadOnlyDictionary<int, string?> racks)
     {
-        ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker } setting => setting.ResourceName.Length == 0,
+        if (_placements.TryGetValue((topic.Id, factor), out List<List<int>>? placed)) return placed;
+        var placer = new ReplicaPlacer(Brokers.Select(id => new UsableBroker(id, racks[id], Fenced: false)), new Prng(topic.Id.Low));
+        return _placements[(topic.Id, factor)] = placer.Place(topic.Partitions.Length, factor);
+    }
+
+    /// <summary>What is about single nodes is left out, because the new ones have other addresses and files.</summary>
+    private bool IsKept(MetadataRecord record) => record.Message switch
+    {
+        ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker } setting =>
+            setting.ResourceName.Length == 0 && !BrokerLists.Contains(setting.Name),
         ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Topic } setting =>
             LogCopies.IsSaved(setting.ResourceName) && !setting.Name.EndsWith(".throttled.replicas", StringComparison.Ordinal),
-        ConfigRecord or ClientQuotaRecord or AccessControlEntryRecord or UserScramCredentialRecord or DelegationTokenRecord => true,
+        UserScramCredentialRecord user => user.Name != Administrator?.Name,
+        ConfigRecord or ClientQuotaRecord or AccessControlEntryRecord or DelegationTokenRecord => true,
         _ => false,
     };
 

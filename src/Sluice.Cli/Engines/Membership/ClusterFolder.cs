@@ -114,7 +114,7 @@ internal sealed class ClusterFolder(string path)
             folder.WriteIdentity(ClusterId);
             index[$"{node.Id}"] = node.Place.ToString();
         }
-        _files.Write(IndexName, PrivateFolder.Format(index, IndexComment));
+        WriteIndex(index);
     }
 
     /// <summary>Forgets a node that has left the cluster. Its folder stays, because it may have data.</summary>
@@ -127,8 +127,24 @@ internal sealed class ClusterFolder(string path)
         Dictionary<string, string> index = _files.ReadSettings(IndexName);
         index.Remove($"{nodeId}");
         index[$"{RemovedPrefix}{nodeId}"] = place!.ToString();
-        _files.Write(IndexName, PrivateFolder.Format(index, IndexComment));
+        WriteIndex(index);
     }
+
+    /// <summary>Takes the id that a restore has given the cluster.</summary>
+    public void Follow(string clusterId)
+    {
+        if (clusterId == ClusterId) return;
+        foreach (NodeFolder folder in ReadNodes().Keys.Select(FolderOf).Where(static folder => Directory.Exists(folder.Location)))
+            folder.WriteIdentity(clusterId);
+        WriteIndex(new(_files.ReadSettings(IndexName)) { [ClusterIdKey] = clusterId });
+    }
+
+    /// <summary>A restore of an earlier backup then keeps the password that <c>admin.properties</c> has now.</summary>
+    public void NotePasswordChange(DateTimeOffset time) =>
+        WriteIndex(new(_files.ReadSettings(IndexName)) { [NodeRoster.PasswordTimeKey] = $"{time.ToUnixTimeMilliseconds()}" });
+
+    public void ShareRoster() =>
+        NodeRoster.Write(this, _files.ReadSettings(IndexName), InputFile.ReadAllBytes(_files[NodeFolder.TrustStoreName]));
 
     public void IssueCertificate(int nodeId, NodePlace place)
     {
@@ -142,6 +158,12 @@ internal sealed class ClusterFolder(string path)
         {
             throw new CommandFailedException($"{certificate} and {key} can't issue a certificate for {place.Host}. {e.Message}");
         }
+    }
+
+    private void WriteIndex(Dictionary<string, string> index)
+    {
+        _files.Write(IndexName, PrivateFolder.Format(index, IndexComment));
+        ShareRoster();
     }
 
     private static string NewId() => LogDirectoryIdentity.NewDirectoryId(new SystemRandom()).ToString();

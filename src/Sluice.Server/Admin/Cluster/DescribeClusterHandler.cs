@@ -5,6 +5,7 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
+using Sluice.Server.Runtime;
 using Sluice.Server.Vitals;
 
 namespace Sluice.Server.Admin.Cluster;
@@ -13,7 +14,8 @@ namespace Sluice.Server.Admin.Cluster;
 /// 60 DescribeCluster (KIP-700, KIP-919, KIP-1073): lists the brokers. On a listener for controllers it lists the controllers. In tagged
 /// fields, it also answers the probes of other nodes, and tells which nodes are sick.
 /// </summary>
-internal sealed class DescribeClusterHandler(Func<int> leaderId, VitalsMonitor vitals) : RequestHandler<DescribeClusterRequest>
+internal sealed class DescribeClusterHandler(Func<int> leaderId, VitalsMonitor vitals, BlockingPool? pool)
+    : RequestHandler<DescribeClusterRequest>
 {
     private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
@@ -30,6 +32,11 @@ internal sealed class DescribeClusterHandler(Func<int> leaderId, VitalsMonitor v
         if (request.Vitals is { } probe)
         {
             context.Respond(AnswerProbe(context, view, probe));
+            return;
+        }
+        if (request.IncludeMetadata && pool is not null)
+        {
+            MetadataExport.Serve(context, view, pool);
             return;
         }
         sbyte served = context.Listener.Kind == ListenerKind.Controller ? Controllers : Brokers;

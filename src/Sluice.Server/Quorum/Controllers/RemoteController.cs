@@ -99,7 +99,7 @@ internal sealed class RemoteController
         int leader = _raft.LeaderId;
         if (leader < 0 || leader == _services.Settings.NodeId || _services.Transport is not { } transport) return false;
         if (leader != _leader) OnLeaderChanged(leader);
-        if (_addresses.Find(leader) is not { } address) return false;
+        if (_addresses.Find(leader) is not { } address || _addresses.IsOtherCluster(address)) return false;
         PeerRequest? request;
         try
         {

@@ -1,0 +1,61 @@
+using Sluice.Cli.Engines.Backups;
+using Sluice.Cli.Support.Terminals;
+using Sluice.Server.Hosting.Formatting;
+using Sluice.Server.Settings;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Cli.Hosting;
+
+/// <summary>Formats the directories of one node with a backup, be it a node with a settings file, with a folder, or in a pod.</summary>
+internal sealed record NodeRestore(BackupFolder Backups, Manifest Manifest, BrokerSettings Settings, Terminal Terminal)
+{
+    public bool KeepsOldRecords { get; init; }
+
+    public bool IsBroker => Settings.Roles.HasFlag(ProcessRoles.Broker);
+
+    /// <summary>Lists what a directory has besides that of an empty file system.</summary>
+    public static IEnumerable<string> ListContent(string directory) =>
+        Directory.GetFileSystemEntries(directory).Where(static entry => Path.GetFileName(entry) != "lost+found");
+
+    public static void RequireEmpty(IEnumerable<string> directories)
+    {
+        if (directories.Where(Directory.Exists).FirstOrDefault(static directory => ListContent(directory).Any()) is { } used)
+            throw new CommandFailedException($"{used} is not empty, so nothing was restored.\nMove away what is in it.");
+    }
+
+    /// <summary>Each restore of a backup gets the same ids, so it would take over what an earlier one has uploaded and deleted.</summary>
+    public void RequireUnusedStore(string clusterId)
+    {
+        if (Settings.RemoteStore is not { } address) return;
+        try
+        {
+            using IRemoteStore store =
+                address.Kind == StoreKind.Folder ? new FolderStore(Machine.Disk(Settings), address.Place) : Machine.OpenCloudStore(address);
+            if (store.List($"{clusterId}/").Count == 0) return;
+        }
+        catch (IOException failure)
+        {
+            Terminal.Warn($"{failure.Message}\n"
+                + $"Before you start the nodes, make sure that the tiered storage has no folder {clusterId}.");
+            return;
+        }
+        throw new CommandFailedException($"A cluster with the id {clusterId} has already used {address}, so nothing was restored."
+            + "\nChoose another sluice.remote.storage.url. If that cluster is running and waits for this node, add --late.");
+    }
+
+    /// <summary>Returns the number of replicas.</summary>
+    public int Run(RestorePlan plan, FormatRequest request)
+    {
+        int replicas = 0;
+        using var work = new LongWork(Terminal, "the records of the backup", HumanText.FormatSize);
+        var logs = new LogRestore(Backups, plan, Machine.Disk(Settings), Manifest.Time.ToUnixTimeMilliseconds()) { Work = work };
+        request = request with
+        {
+            RestoredMetadata = plan.CreateMetadata(KeepsOldRecords),
+            RestoreLogs = () => replicas = IsBroker ? logs.Run(Settings.NodeId, Settings.Disk.LogDirs) : 0,
+        };
+        DevelopmentStorage.CreateFormatter(Settings).Format(request, TextWriter.Null);
+        work.Clear();
+        return replicas;
+    }
+}

@@ -1,0 +1,47 @@
+using Sluice.Metadata.Acls;
+using Sluice.Metadata.Images;
+using Sluice.Metadata.Snapshots;
+using Sluice.Protocol.Messages;
+using Sluice.Protocol.Wire;
+using Sluice.Server.Network;
+using Sluice.Server.Replicas;
+using Sluice.Server.Requests;
+using Sluice.Server.Runtime;
+
+namespace Sluice.Server.Admin.Cluster;
+
+/// <summary>
+/// Gives a backup the broker's metadata, so that it needs no login for the controllers. The metadata has SCRAM keys and passwords, and
+/// listeners for clients are more exposed than those of controllers. So it takes TLS, and a permission that somebody has granted.
+/// </summary>
+internal static class MetadataExport
+{
+    public static void Serve(RequestContext context, BrokerView view, BlockingPool pool)
+    {
+        bool isEncrypted = context.Listener.Security?.Tls is not null;
+        ErrorCode error = Admit(isEncrypted, view.Authorizer?.Authorizer, view.Image.Security.Rules, context.Connection.Caller);
+        if (error != ErrorCode.None) context.Respond(new DescribeClusterResponse { ErrorCode = (short)error });
+        else if (!new PooledSteps(context, pool, Write(view)).TryBegin()) context.Close(CloseReason.TooManyWaiting);
+    }
+
+    /// <summary>Controllers demand ClusterAction for the same data. <c>allow.everyone.if.no.acl.found</c> doesn't count here.</summary>
+    public static ErrorCode Admit(bool isEncrypted, Authorizer? authorizer, AclRules acls, Caller caller)
+    {
+        if (!isEncrypted || authorizer is null) return ErrorCode.SecurityDisabled;
+        if (authorizer.IsSuperUser(caller.Principal)) return ErrorCode.None;
+        AclGrants grants = new Authorizer([], allowsUncovered: false)
+            .Decide(acls, caller.Principal, caller.Address, AclResourceType.Cluster, AclNames.Cluster);
+        return grants.Allows(AclOperation.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed;
+    }
+
+    private static IEnumerable<IMessage?> Write(BrokerView view)
+    {
+        using var snapshot = new MemoryStream();
+        foreach (byte[] batch in SnapshotFormat.Write(new SnapshotContent(0, null, [.. ImageWriter.Write(view.Image)]), 0, 0))
+            snapshot.Write(batch);
+        yield return new DescribeClusterResponse
+        {
+            ClusterId = view.ClusterId, Metadata = snapshot.ToArray(), MetadataEndOffset = view.Image.Provenance.Offset + 1,
+        };
+    }
+}
