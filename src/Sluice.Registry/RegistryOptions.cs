@@ -41,6 +41,9 @@ public sealed record RegistryOptions
     /// <summary>The claim of a token in which the brokers find the user. The log takes the name from there.</summary>
     internal string UserClaim { get; init; } = "sub";
 
+    /// <summary>What the brokers put before that claim.</summary>
+    internal string UserPrefix { get; init; } = "";
+
     internal ScopeConfig Defaults { get; init; } = ScopeConfig.Default;
 
     /// <summary>A new topic gets fewer if there are fewer brokers.</summary>

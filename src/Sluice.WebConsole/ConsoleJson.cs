@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Sluice.WebConsole.Live;
 using Sluice.WebConsole.Sessions;
+using Sluice.WebConsole.Sessions.Oidc;
 
 namespace Sluice.WebConsole;
 
@@ -10,5 +11,7 @@ namespace Sluice.WebConsole;
 [JsonSerializable(typeof(Problem))]
 [JsonSerializable(typeof(SessionApi.Credentials))]
 [JsonSerializable(typeof(SessionApi.State))]
+[JsonSerializable(typeof(OidcLogin.Redirect))]
+[JsonSerializable(typeof(OidcLogin.Callback))]
 [JsonSerializable(typeof(LiveSocket.Request))]
 internal sealed partial class ConsoleJson : JsonSerializerContext;

@@ -19,9 +19,13 @@ internal static class ConsoleLimits
     public const int WrongLogins = 100;
     public const int Users = 16;
     public const int SessionsPerUser = 16;
+    public const int ProviderResponseBytes = 1024 * 1024;
 
     public static readonly TimeSpan CallTime = TimeSpan.FromSeconds(60);
     public static readonly TimeSpan WrongLoginTime = TimeSpan.FromMinutes(1);
     public static readonly TimeSpan SessionIdleTime = TimeSpan.FromMinutes(30);
     public static readonly TimeSpan SessionTime = TimeSpan.FromHours(12);
+    public static readonly TimeSpan ProviderTime = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan ProviderLoginTime = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan TokenRenewalTime = TimeSpan.FromMinutes(5);
 }

@@ -30,4 +30,17 @@ internal static partial class ConsoleLog
 
     [LoggerMessage(9405, LogLevel.Warning, "The console cannot check a login: {Reason}")]
     public static partial void LoginNotChecked(ILogger log, string reason);
+
+    [LoggerMessage(9410, LogLevel.Warning, "Console: single sign-on from {Address} has failed: {Reason}")]
+    public static partial void SignOnFailed(ILogger log, IPAddress? address, string reason);
+
+    [LoggerMessage(9411, LogLevel.Warning, "Console: the token of \"{User}\" was not renewed: {Reason}")]
+    public static partial void TokenNotRenewed(ILogger log, string user, string reason);
+
+    [LoggerMessage(9412, LogLevel.Warning, "Console: the refresh token of \"{User}\" was not revoked: {Reason}")]
+    public static partial void TokenNotRevoked(ILogger log, string user, string reason);
+
+    [LoggerMessage(9413, LogLevel.Warning, "The console reaches the cluster without SASL, so all who log in at {Issuer} have the rights of "
+        + "the console's own user. Use a listener with SASL to let ACLs decide for each person.")]
+    public static partial void PeopleShareUser(ILogger log, string issuer);
 }

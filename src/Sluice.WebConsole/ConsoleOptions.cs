@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Inspection.Schemas;
+using Sluice.Metadata.Configs;
 using Sluice.WebConsole.Http;
 
 namespace Sluice.WebConsole;
@@ -41,16 +42,17 @@ public sealed class ConsoleOptions
 
     public TimeProvider Time { get; set; } = TimeProvider.System;
 
-    public bool HasLogin => Mechanisms.Count > 0 || !string.IsNullOrEmpty(Password);
+    public bool HasLogin => HasPasswordLogin || Oidc is not null;
 
     /// <summary>True if the login needs something that strangers don't know.</summary>
-    public bool HasSecretLogin => Mechanisms.Count > 0 || Password is not (null or "" or PublishedPassword);
+    public bool HasSecretLogin => Mechanisms.Count > 0 || (HasLogin && Password != PublishedPassword);
 
-    public bool IsReadOnly => ReadOnly ?? !Listeners.All(listener => listener.IsLoopback);
+    public bool IsReadOnly => ReadOnly ?? !IsLocal;
 
     /// <summary>Why the console must not start, as a sentence. It is null if there is a login, or if none is needed.</summary>
     public string? MissingLogin =>
-        HasLogin ? null
+        Address.IsRemote && !HasSecretLogin ? $"The console needs a login of your own, because other machines may reach {Address}."
+        : HasLogin ? null
         : Listeners.FirstOrDefault(listener => !listener.IsLoopback) is { } open
             ? $"The console needs a login, because other machines may reach {open}."
         : Client.SecurityProtocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl
@@ -58,6 +60,23 @@ public sealed class ConsoleOptions
         : Client.SecurityProtocol is SecurityProtocol.Ssl && HasKey(Client)
             ? "The console needs a login, because everybody on this machine could act with its certificate."
         : null;
+
+    internal PublicAddress Address { get; set; } = new();
+
+    /// <summary>Single sign-on, or null.</summary>
+    internal OidcSettings? Oidc { get; set; }
+
+    /// <summary>The way to the provider of <see cref="Oidc"/>.</summary>
+    internal Func<HttpMessageHandler> CreateProviderHandler { get; set; } =
+        static () => new SocketsHttpHandler { AllowAutoRedirect = false };
+
+    internal bool HasPasswordLogin => Mechanisms.Count > 0 || !string.IsNullOrEmpty(Password);
+
+    /// <summary>True if the people from the provider log in to the cluster as themselves.</summary>
+    internal bool SendsIdTokens =>
+        Oidc is not null && Client.SecurityProtocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl;
+
+    internal bool IsLocal => !Address.IsRemote && Listeners.All(listener => listener.IsLoopback);
 
     internal ConsoleMemory Memory { get; set; } = ConsoleMemory.ForProcess();
 

@@ -43,6 +43,7 @@ public sealed class ConsoleServer : IAsyncDisposable
         }
         foreach (string open in options.Listeners.Where(one => one is { IsLoopback: false, Tls: null }).Select(one => one.ToString()))
             ConsoleLog.NotEncrypted(options.Log, open);
+        if (options is { Oidc: { } oidc, SendsIdTokens: false }) ConsoleLog.PeopleShareUser(options.Log, oidc.Issuer);
         return console;
     }
 

@@ -28,10 +28,12 @@ internal sealed class ConsoleCommand : FriendlyCommand
         HelpName = "FILE", Description = "The certificate and key for https, as PEM, PKCS #12 or JKS.",
     };
 
+    private readonly ConsoleSignOnFlags _signOn = new();
+
     public ConsoleCommand()
         : base("console", "Serves the web console for a cluster. It runs until Ctrl-C.", SharedFlags.Cluster | SharedFlags.Registry)
     {
-        foreach (Option option in (Option[])[_listen, _readOnly, _allowChanges, _keyStore]) Add(option);
+        foreach (Option option in (Option[])[_listen, _readOnly, _allowChanges, _keyStore, .. _signOn.All]) Add(option);
         Examples =
         [
             new("Look at a cluster in the browser", "sluice console -b kafka-1:9092"),
@@ -42,6 +44,7 @@ internal sealed class ConsoleCommand : FriendlyCommand
             If the client's settings name PLAIN or SCRAM, people log in as users of the cluster. Otherwise they log in as admin
             with {PasswordVariable}, which only localhost can do without, and only if the settings have no credentials.
             The password of the key store is in {KeyStoreVariable}.
+            With --oidc-issuer, people can log in at that provider. The secret is in {ConsoleSignOnFlags.SecretVariable}.
             """;
     }
 
@@ -54,7 +57,8 @@ internal sealed class ConsoleCommand : FriendlyCommand
             throw CommandFailedException.Usage($"{reason}\nSet the variable {PasswordVariable}, or use a cluster with PLAIN or SCRAM.");
 
         // A wrong address should show here, and not in the browser. But without a user, nobody can connect yet.
-        if (options.Mechanisms.Count == 0) await (await cluster.ConnectAsync<ClientConfig>(Output.Nowhere)).DisposeAsync();
+        if (options is { Mechanisms: [], SendsIdTokens: false })
+            await (await cluster.ConnectAsync<ClientConfig>(Output.Nowhere)).DisposeAsync();
         CancellationToken stop = run.Terminal.ListenForStop();
         await using ConsoleServer console = await StartAsync(options);
         lines.Print($"✔ console ready for {cluster.Describe()}");
@@ -88,6 +92,7 @@ internal sealed class ConsoleCommand : FriendlyCommand
         ConsoleOptions options = ConsoleStart.CreateOptions([listener], cluster.Properties, FindTlsSetting, log);
         options.Password = run.Terminal.GetVariable(PasswordVariable);
         options.ReadOnly = run.Get(_readOnly) ? true : run.Get(_allowChanges) ? false : null;
+        _signOn.Apply(run, options);
         return options;
 
         string? FindTlsSetting(string name) => name switch

@@ -47,7 +47,8 @@ internal sealed class LoginCache(RegistryOptions options) : IDisposable
         }
         Rights rights = await verdict;
         if (rights == Rights.None) throw Refusals.NoLogin();
-        return new User(credentials.Name, rights, (topics, cancellation) => AskAsync(login, credentials, topics, maxAge, cancellation));
+        string name = credentials.IsToken ? options.UserPrefix + credentials.Name : credentials.Name;
+        return new User(name, rights, (topics, cancellation) => AskAsync(login, credentials, topics, maxAge, cancellation));
     }
 
     public void Dispose() => _checking.Dispose();

@@ -41,6 +41,7 @@ public sealed class BrokerSettings
         Registry = new RegistrySettings(_reader, Listeners);
         HasClientTelemetry = _reader.Boolean(OwnSettings.ClientTelemetry);
         Authorization = AuthorizerSettings.Read(_reader, properties);
+        Oidc = ConsoleSettings.ReadOidc(_reader, properties, hasAuthorizer: Authorization is not null);
         CheckPlaceholders();
         WithoutEffect = SettingsWithoutEffect.In(properties);
 
@@ -103,6 +104,9 @@ public sealed class BrokerSettings
 
     /// <summary>How permissions are checked, or null if they are not.</summary>
     internal AuthorizerSettings? Authorization { get; }
+
+    /// <summary>The console's single sign-on, or null.</summary>
+    internal OidcSettings? Oidc { get; }
 
     /// <summary>What was written, and where.</summary>
     public ServerProperties Properties { get; }

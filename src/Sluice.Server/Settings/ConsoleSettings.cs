@@ -1,3 +1,5 @@
+using Sluice.Metadata.Configs;
+
 namespace Sluice.Server.Settings;
 
 /// <summary>The settings of the web console, which the program runs beside the node. <c>docs/console.md</c> describes them.</summary>
@@ -36,6 +38,18 @@ public sealed class ConsoleSettings
     public static ListenerEndpoint? ParseListener(string text) =>
         ListenerEndpoint.TryParse(text.TrimEnd('/'), out ListenerEndpoint listener)
         && listener is { Name: "HTTP" or "HTTPS", Port: >= 0 and <= 65535 } ? listener : null;
+
+    internal static OidcSettings? ReadOidc(SettingReader settings, ServerProperties properties, bool hasAuthorizer)
+    {
+        var oidc = OidcSettings.Read(
+            name => properties.TryGet(name, out string? value) ? value : null, (name, reason) => settings.Report(name, $"{name} {reason}"));
+        if (oidc is { Users: [] } && !hasAuthorizer)
+        {
+            settings.Warn(OidcSettings.IssuerName, $"Everybody at {oidc.Issuer} may do everything, because there is no authorizer. "
+                + $"Set authorizer.class.name or {OidcSettings.UsersName}.");
+        }
+        return oidc;
+    }
 
     internal static List<ListenerEndpoint> ReadListeners(SettingReader settings, string setting)
     {

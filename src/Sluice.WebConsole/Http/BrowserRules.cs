@@ -30,14 +30,18 @@ internal static class BrowserRules
         throw new ProblemException(403, "This console responds only to localhost. For other names, give it a password of your own.");
     }
 
+    /// <summary>Returns the site that the browser shows, for a request that has passed <see cref="RequireSameOrigin"/>.</summary>
+    public static string OriginOf(HttpRequest request) => (string?)request.Headers.Origin ?? $"{request.Scheme}://{request.Headers.Host}";
+
     /// <summary>Programs other than browsers send no origin, and nobody can make them send a user's cookie.</summary>
-    public static void RequireSameOrigin(HttpRequest request)
+    public static void RequireSameOrigin(HttpRequest request, PublicAddress address)
     {
         string? origin = request.Headers.Origin;
-        bool isSame = origin is null || origin.Equals($"https://{request.Headers.Host}", StringComparison.OrdinalIgnoreCase)
+        bool isSame = origin is null || origin == address.Origin
+            || origin.Equals($"https://{request.Headers.Host}", StringComparison.OrdinalIgnoreCase)
             || origin.Equals($"{request.Scheme}://{request.Headers.Host}", StringComparison.OrdinalIgnoreCase);
         if (!isSame || request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site")
-            throw new ProblemException(403, "Other sites must not call the console. If it is behind a proxy, pass the Host header on.");
+            throw new ProblemException(403, "Other sites must not call the console. Behind a proxy, set its URL or keep the Host header.");
         if (request.Method != "GET" && !request.Headers.ContainsKey(ChangeHeader))
             throw new ProblemException(403, $"A change needs the header \"{ChangeHeader}: 1\".");
     }

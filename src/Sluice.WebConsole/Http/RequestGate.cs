@@ -40,18 +40,22 @@ internal sealed class RequestGate(ConsoleOptions options, SessionStore sessions,
 
     public void Dispose()
     {
+        _logins.Dispose();
         if (_calls.IsValueCreated) _calls.Value.Dispose();
     }
 
     private Task RespondAsync(HttpContext context)
     {
         if (!options.HasSecretLogin) BrowserRules.RequireLocal(context.Request);
+        options.Address.StripPath(context.Request);
         string path = context.Request.Path.Value ?? "";
-        if (!path.StartsWith(Api, StringComparison.Ordinal)) return FrontEnd.SendAsync(context, options.FilesDirectory);
+        if (!path.StartsWith(Api, StringComparison.Ordinal))
+            return FrontEnd.SendAsync(context, options.FilesDirectory, options.Address.Path);
 
-        BrowserRules.RequireSameOrigin(context.Request);
+        BrowserRules.RequireSameOrigin(context.Request, options.Address);
         path = path[Api.Length..];
         if (path == "session") return _logins.RespondAsync(context);
+        if (path is "oidc/start" or "oidc/finish") return _logins.SignOnAsync(context, isStart: path == "oidc/start");
         Session session = _logins.Find(context.Request) ?? throw new ProblemException(401, "Please log in.");
         return path == "live" ? _calls.Value.RunSocketAsync(context, session) : _calls.Value.RunAsync(context, session, path.Split('/'));
     }

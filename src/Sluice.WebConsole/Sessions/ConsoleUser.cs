@@ -1,5 +1,6 @@
 using Sluice.Inspection.Schemas;
 using Sluice.WebConsole.Messages;
+using Sluice.WebConsole.Sessions.Oidc;
 using Sluice.WebConsole.Watching;
 
 namespace Sluice.WebConsole.Sessions;
@@ -18,18 +19,24 @@ internal sealed class ConsoleUser : IAsyncDisposable
     private SchemaCache _schemas;
     private Uuid _schemaTopicId;
     private volatile bool _isRefused;
+    private volatile OAuthToken? _token;
 
     /// <param name="options">The console's options.</param>
     /// <param name="name">The name, or null if the console has no login.</param>
     /// <param name="login">How the user logs in to the cluster, or null to use the settings as they are.</param>
-    public ConsoleUser(ConsoleOptions options, string? name, (SaslMechanism Mechanism, string Password)? login = null)
+    /// <param name="token">The ID token of a person who has come by single sign-on, and has no password.</param>
+    public ConsoleUser(
+        ConsoleOptions options, string? name, (SaslMechanism Mechanism, string Password)? login = null, OAuthToken? token = null)
     {
-        Name = name;
+        (Name, _token) = (name, token);
+        bool sendsToken = token is not null && options.SendsIdTokens;
+        bool hasOwnLogin = login is not null || sendsToken;
         _config = new ClientConfig { ClientId = "sluice-console" };
         foreach ((string key, string value) in options.Client)
         {
-            if (login is null || !key.StartsWith("sasl.", StringComparison.Ordinal)) _config.Set(key, value);
+            if (!hasOwnLogin || !key.StartsWith("sasl.", StringComparison.Ordinal)) _config.Set(key, value);
         }
+        if (sendsToken) _config.SaslMechanism = SaslMechanism.OAuthBearer;
         if (login is var (mechanism, password))
         {
             // Without SASL, the cluster would not look at the password, and everybody would get in.
@@ -40,6 +47,7 @@ internal sealed class ConsoleUser : IAsyncDisposable
         _clientOptions = new KafkaClientOptions
         {
             Dial = options.Dial,
+            GetOAuthToken = sendsToken ? _ => ValueTask.FromResult(_token!) : null,
             MayCreateTopic = _ => false,
             ReserveMemory = options.Memory.TryReserve,
             OnConnectingFailed = error =>
@@ -84,8 +92,17 @@ internal sealed class ConsoleUser : IAsyncDisposable
     /// <summary>True once the cluster has refused the password, for example because it was changed.</summary>
     public bool IsRefused => _isRefused;
 
-    public bool HasLoginOf(ConsoleUser other) =>
-        (Name, _config.SaslMechanism, _config.SaslPassword) == (other.Name, other._config.SaslMechanism, other._config.SaslPassword);
+    public bool HasLoginOf(ConsoleUser other) => (_token is null) == (other._token is null)
+        && (Name, _config.SaslMechanism, _config.SaslPassword) == (other.Name, other._config.SaslMechanism, other._config.SaslPassword);
+
+    /// <summary>Each session of a person has its own tokens. The clients use the one that lasts longest.</summary>
+    public void OfferToken(OAuthToken token)
+    {
+        lock (_lock)
+        {
+            if (token.ExpiresAt >= _token!.ExpiresAt) _token = token;
+        }
+    }
 
     /// <summary>Updates <see cref="IsRefused"/>. That needs a new connection, because open ones outlive their password.</summary>
     public async Task CheckPasswordAsync()
@@ -112,6 +129,8 @@ internal sealed class ConsoleUser : IAsyncDisposable
                 + "Give the console a password.",
         },
         { InheritsLogin: true } link when password is not null => link with { Login = new(Name, password) },
+        { InheritsLogin: true } link when _token is not null && options.SendsIdTokens =>
+            link with { Login = null, CreateHandler = () => new BearerHandler(() => _token!, link.CreateHandler()) },
         var link => link,
     };
 }

@@ -39,7 +39,8 @@ internal sealed class PasswordCheck(ConsoleOptions options, SessionStore session
         }
     }
 
-    private static async Task<bool> IsAcceptedAsync(ConsoleUser user, CancellationToken cancellation)
+    /// <summary>Logs in to the cluster, and disposes of the user if that fails.</summary>
+    public static async Task<bool> IsAcceptedAsync(ConsoleUser user, CancellationToken cancellation)
     {
         try
         {

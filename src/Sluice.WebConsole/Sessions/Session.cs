@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Sluice.WebConsole.Sessions.Oidc;
 
 namespace Sluice.WebConsole.Sessions;
 
@@ -15,6 +16,9 @@ internal sealed class Session(ConsoleUser user, TimeProvider time)
 
     public ConsoleUser User => user;
 
+    /// <summary>What the provider has granted, or null without single sign-on.</summary>
+    public OidcGrant? Grant { get; init; }
+
     /// <summary>The value of the cookie, or null if the console has no login.</summary>
     public string? Token { get; } = user.Name is null ? null : RandomNumberGenerator.GetHexString(64);
 
@@ -24,7 +28,9 @@ internal sealed class Session(ConsoleUser user, TimeProvider time)
     public TimeSpan IdleTime => Volatile.Read(ref _sockets) > 0 ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref _lastUse));
 
     public bool IsExpired => Token is not null
-        && (user.IsRefused || IdleTime >= ConsoleLimits.SessionIdleTime || time.GetElapsedTime(_start) >= ConsoleLimits.SessionTime);
+        && (HasLostLogin || IdleTime >= ConsoleLimits.SessionIdleTime || time.GetElapsedTime(_start) >= ConsoleLimits.SessionTime);
+
+    private bool HasLostLogin => user.IsRefused || Grant is { IsOver: true };
 
     public bool HasToken(string token) =>
         CryptographicOperations.FixedTimeEquals(MemoryMarshal.AsBytes(token.AsSpan()), MemoryMarshal.AsBytes(Token.AsSpan()));

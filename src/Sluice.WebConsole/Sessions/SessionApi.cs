@@ -2,16 +2,20 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Sluice.WebConsole.Sessions.Oidc;
 
 namespace Sluice.WebConsole.Sessions;
 
 /// <summary>Logs in and out, and tells a tab which of the two it is.</summary>
-internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions, ConsoleUsage usage)
+internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions, ConsoleUsage usage) : IDisposable
 {
     private readonly LoginAttempts _attempts = new(options.Time);
+    private readonly LoginAttempts _loggedFailures = new(options.Time);
     private readonly PasswordCheck _check = new(options, sessions);
+    private readonly SessionCookies _cookies = new(options.Address);
+    private readonly OidcLogin? _oidc = options.Oidc is { } settings ? new(options, settings) : null;
 
-    public Session? Find(HttpRequest request) => sessions.Find(request.Cookies[CookieName(request)]);
+    public Session? Find(HttpRequest request) => sessions.Find(request.Cookies[_cookies.Name(request)]);
 
     public async Task RespondAsync(HttpContext context)
     {
@@ -20,27 +24,67 @@ internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions, 
         {
             case "GET":
                 break;
-            case "POST" when options.HasLogin:
-                Session? earlier = session;
-                session = await LogInAsync(context);
-                if (earlier is not null) sessions.End(earlier);
-                context.Response.Cookies.Append(CookieName(context.Request), session.Token!, CookieRules(context.Request));
+            case "POST" when options.HasPasswordLogin:
+                session = Open(context, await CheckPasswordAsync(context), grant: null);
                 break;
             case "DELETE" when options.HasLogin:
+                session?.Grant?.OnLoggedOut();
                 if (session is not null) sessions.End(session);
-                context.Response.Cookies.Delete(CookieName(context.Request), CookieRules(context.Request));
+                context.Response.Cookies.Delete(_cookies.Name(context.Request), _cookies.Rules(context.Request));
                 context.Response.StatusCode = StatusCodes.Status204NoContent;
                 return;
             default:
                 throw new ProblemException(405, "The API has no such call.");
         }
-        string login = options.Mechanisms.Count > 0 ? "sasl" : options.HasLogin ? "password" : "none";
+        await WriteStateAsync(context, session);
+    }
+
+    public async Task SignOnAsync(HttpContext context, bool isStart)
+    {
+        if (_oidc is null) throw new ProblemException(404, "This console has no single sign-on.");
+        if (context.Request.Method != "POST") throw new ProblemException(405, "The API has no such call.");
+        try
+        {
+            if (isStart)
+            {
+                await context.Response.WriteAsJsonAsync(await _oidc.StartAsync(context), ConsoleJson.Default.Redirect);
+                return;
+            }
+            (ConsoleUser user, OidcGrant grant) = await _oidc.FinishAsync(context);
+            await WriteStateAsync(context, Open(context, user, grant));
+        }
+        catch (OidcException failure)
+        {
+            if (failure.IsRefusal) usage.OnLoginRefused();
+
+            // Anybody can cause this line, so it is limited like that for a wrong password.
+            IPAddress address = context.Connection.RemoteIpAddress ?? IPAddress.None;
+            if (_loggedFailures.TryBegin(address)) ConsoleLog.SignOnFailed(options.Log, address, failure.ForLog);
+            throw new ProblemException(failure.IsRefusal ? 403 : 502, failure.Message);
+        }
+    }
+
+    public void Dispose() => _oidc?.Dispose();
+
+    private async Task WriteStateAsync(HttpContext context, Session? session)
+    {
+        string login = options switch
+        {
+            { Mechanisms.Count: > 0 } => "sasl",
+            { HasPasswordLogin: true } => "password",
+            { HasLogin: true } => "oidc",
+            _ => "none",
+        };
         string version = typeof(SessionApi).Assembly.GetName().Version!.ToString(3);
-        var state = new State(session is not null, login, session?.User.Name, options.IsReadOnly, version);
+        var state = new State(session is not null, login, session?.User.Name, options.IsReadOnly, version)
+        {
+            Oidc = _oidc?.Describe(),
+            ByOidc = session?.Grant is not null,
+        };
         await context.Response.WriteAsJsonAsync(state, ConsoleJson.Default.State);
     }
 
-    private async Task<Session> LogInAsync(HttpContext context)
+    private async Task<ConsoleUser> CheckPasswordAsync(HttpContext context)
     {
         IPAddress address = context.Connection.RemoteIpAddress ?? IPAddress.None;
         CancellationToken aborted = context.RequestAborted;
@@ -54,24 +98,27 @@ internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions, 
             throw new ProblemException(401, "The user or the password is wrong.");
         }
         _attempts.OnSucceeded(address);
-        string name = ConsoleLog.Escape(user.Name!);
-        ConsoleLog.LoggedIn(options.Log, name, address);
-        return sessions.Open(user);
+        return user;
     }
 
-    /// <summary>All ports of a host share their cookies, and each of them may have a console.</summary>
-    private static string CookieName(HttpRequest request) => $"sluice{request.Host.Port}";
-
-    /// <summary>Behind a proxy that encrypts, only the origin shows that the browser uses HTTPS.</summary>
-    private static CookieOptions CookieRules(HttpRequest request) => new()
+    /// <summary>Opens a session in place of the browser's earlier one.</summary>
+    private Session Open(HttpContext context, ConsoleUser user, OidcGrant? grant)
     {
-        HttpOnly = true,
-        SameSite = SameSiteMode.Strict,
-        Path = "/api/v1",
-        Secure = request.IsHttps || request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal),
-    };
+        Session? earlier = Find(context.Request);
+        string name = ConsoleLog.Escape(user.Name!);
+        ConsoleLog.LoggedIn(options.Log, name, context.Connection.RemoteIpAddress);
+        Session session = sessions.Open(user, grant);
+        if (earlier is not null) sessions.End(earlier);
+        context.Response.Cookies.Append(_cookies.Name(context.Request), session.Token!, _cookies.Rules(context.Request));
+        return session;
+    }
 
     internal sealed record Credentials(string? User, string? Password);
 
-    internal sealed record State(bool LoggedIn, string Login, string? User, bool ReadOnly, string Version);
+    internal sealed record State(bool LoggedIn, string Login, string? User, bool ReadOnly, string Version)
+    {
+        public OidcLogin.Offer? Oidc { get; init; }
+
+        public bool ByOidc { get; init; }
+    }
 }

@@ -1,3 +1,5 @@
+using Sluice.WebConsole.Sessions.Oidc;
+
 namespace Sluice.WebConsole.Sessions;
 
 /// <summary>
@@ -47,8 +49,8 @@ internal sealed class SessionStore : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes over a user whose password is right. If there is no room, what has been idle for the longest time ends.</summary>
-    public Session Open(ConsoleUser user)
+    /// <summary>Takes over a user whose login is right. If there is no room, what has been idle for the longest time ends.</summary>
+    public Session Open(ConsoleUser user, OidcGrant? grant = null)
     {
         lock (_lock)
         {
@@ -65,9 +67,11 @@ internal sealed class SessionStore : IAsyncDisposable
             ILookup<ConsoleUser, Session> users = _sessions.ToLookup(one => one.User);
             if (own.Count == 0 && users.Count >= ConsoleLimits.Users) End(users.MaxBy(all => all.Min(one => one.IdleTime))!.Contains);
 
-            _sessions.Add(new Session(user, _options.Time));
+            var session = new Session(user, _options.Time) { Grant = grant };
+            _sessions.Add(session);
             _usage.Sessions = _sessions.Count;
-            return _sessions[^1];
+            if (grant is not null) _ = FollowGrantAsync(session, grant);
+            return session;
         }
     }
 
@@ -102,6 +106,21 @@ internal sealed class SessionStore : IAsyncDisposable
         }
     }
 
+    /// <summary>Gives the user's clients the session's tokens, and ends the session with its grant.</summary>
+    private async Task FollowGrantAsync(Session session, OidcGrant grant)
+    {
+        try
+        {
+            session.User.OfferToken(grant.Token.Bearer);
+            await grant.RunAsync(session.User.OfferToken, session.Ended);
+        }
+        catch (Exception failure)
+        {
+            ConsoleLog.CallFailed(_options.Log, failure);
+        }
+        End(session);
+    }
+
     private void Close(ConsoleUser user)
     {
         _closing.RemoveAll(task => task.IsCompleted);
@@ -112,6 +131,7 @@ internal sealed class SessionStore : IAsyncDisposable
     private async Task SweepAsync()
     {
         End(one => one.IsExpired);
+        if (_options is { HasLogin: true, HasPasswordLogin: false }) return;
         if (_options.Mechanisms.Count > 0) await CheckPasswordsAsync();
         else if (!Interlocked.Exchange(ref _hasSwept, true)) await GetSharedUser().Watch.GetAsync(CancellationToken.None);
     }
@@ -120,7 +140,7 @@ internal sealed class SessionStore : IAsyncDisposable
     private async Task CheckPasswordsAsync()
     {
         ConsoleUser[] users;
-        lock (_lock) users = [.. _sessions.Select(one => one.User).Distinct()];
+        lock (_lock) users = [.. _sessions.Where(one => one.Grant is null).Select(one => one.User).Distinct()];
         await Task.WhenAll(users.Select(one => one.CheckPasswordAsync())).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         End(one => one.IsExpired);
     }

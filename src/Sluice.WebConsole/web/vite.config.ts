@@ -1,6 +1,8 @@
 import { defineConfig } from "vite";
 
 export default defineConfig({
+  // The path below which the console is served is known only at run time.
+  base: "./",
   // The content security policy forbids data: addresses, so nothing is inlined. React's notices of copyright stay in the script.
   build: {
     assetsInlineLimit: 0,

@@ -64,6 +64,7 @@ public sealed class ProjectReferenceTests
         "<InternalsVisibleTo Include=\"Sluice.Inspection\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Schemas'\" />",
         "<InternalsVisibleTo Include=\"sluice;Sluice.WebConsole;Sluice.ConsoleTests\" />",
         "<InternalsVisibleTo Include=\"Sluice.RegistryTests;sluice\" />",
+        "<InternalsVisibleTo Include=\"Sluice.ConsoleTests;sluice\" />",
     ];
 
     [Fact]

@@ -21,7 +21,8 @@ internal sealed class ConsoleHost : IDisposable
     public ConsoleHost(BrokerSettings settings, ILogger log)
     {
         (_settings, _log) = (settings, log);
-        if (settings.Console is { Listeners: [] } or { Listeners: [{ Name: "HTTP", Host: "localhost" }], ClientFile: null }) return;
+        bool isUsual = settings.Console is { Listeners: [{ Name: "HTTP", Host: "localhost" }], ClientFile: null };
+        if (settings.Console.Listeners is [] || (isUsual && !ConsoleSignOn.IsConfigured(settings))) return;
         _checked = new ConsoleOfNode(settings, log);
     }
 

@@ -32,10 +32,17 @@ internal sealed class ConsoleOfNode
         ListenerEndpoint? withKey = settings.Listeners.Listeners.Prepend(Listener).FirstOrDefault(UsesTls);
         Options = ConsoleStart.CreateOptions(console.Listeners, client, name => Find(withKey, name), log);
         (Options.Password, Options.ReadOnly) = (console.Password, console.ReadOnly);
+        ConsoleSignOn.Apply(Options, settings);
         if (Listener is not null && !Options.Client.IsSet("sasl.mechanism")) Options.Mechanisms = FindMechanisms(Listener);
         if (Options is { Mechanisms.Count: > 0, Password.Length: > 0 })
             ConsoleHostLog.SettingIgnored(log, $"{ConsoleSettings.PasswordName} is ignored, because the users of the cluster log in.");
-        if (Options.MissingLogin is { } reason && !Options.Listeners.All(one => one.IsLoopback))
+        if (Options is { SendsIdTokens: true, Mechanisms: [], Password.Length: > 0 } && console.ClientFile is null)
+        {
+            Options.Password = null;
+            ConsoleHostLog.SettingIgnored(
+                log, $"{ConsoleSettings.PasswordName} is ignored, because admin needs a login in {ConsoleSettings.ClientFileName}.");
+        }
+        if (Options.MissingLogin is { } reason && !Options.IsLocal)
         {
             throw new CommandFailedException($"{reason} Set {ConsoleSettings.PasswordName}, give the broker a listener with PLAIN or "
                 + $"SCRAM, or use localhost in {ConsoleSettings.ListenersName}.");
@@ -50,7 +57,7 @@ internal sealed class ConsoleOfNode
     /// <summary>Why this node can have no console, or null.</summary>
     public string? Obstacle =>
         Listener is null && !Options.Client.IsSet("bootstrap.servers") ? "This node is only a controller. Use that of a broker."
-        : Listener is not null && NeedsIdentity(Listener) && _settings.Console.ClientFile is null
+        : Listener is not null && NeedsIdentity(Listener) && _settings.Console.ClientFile is null && !Options.SendsIdTokens
             ? $"The listener {Listener.Name} needs a certificate, a token or a ticket. Provide one in {ConsoleSettings.ClientFileName}."
         : Options.MissingLogin is { } reason ? $"{reason} Set {ConsoleSettings.PasswordName}."
         : null;
@@ -71,6 +78,7 @@ internal sealed class ConsoleOfNode
                 Url = "http://localhost",
                 CreateHandler = () => new RegistryTokens(client.GetValueOrDefault, createHandler()),
                 HasSecret = true,
+                InheritsLogin = true,
             };
             return;
         }
@@ -96,7 +104,8 @@ internal sealed class ConsoleOfNode
     private ListenerEndpoint? ChooseListener(ClientProperties client)
     {
         ListenerSettings listeners = _settings.Listeners;
-        bool hasLogin = client.Values.Keys.Any(name => name.StartsWith("sasl.", StringComparison.Ordinal));
+        bool hasLogin = ConsoleSignOn.ReadOidc(_settings) is not null
+            || client.Values.Keys.Any(name => name.StartsWith("sasl.", StringComparison.Ordinal));
         return listeners.BrokerListeners.MinBy(one => (FindMechanisms(one).Length > 0, one.Name == listeners.InterBrokerName) switch
         {
             (true, false) => 0,

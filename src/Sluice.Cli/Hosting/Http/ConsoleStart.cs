@@ -67,13 +67,16 @@ internal static class ConsoleStart
     /// <summary>Returns a line for each address. Browsers refuse 0.0.0.0, so the line has localhost instead.</summary>
     public static IEnumerable<string> Describe(ConsoleServer console, ConsoleOptions options)
     {
-        string login = options.Mechanisms.Count > 0 ? ", for the users of the cluster" : options.HasLogin ? ", for the user admin" : "";
+        string login = options.Mechanisms.Count > 0 ? ", for the users of the cluster"
+            : options.HasPasswordLogin ? ", for the user admin" : "";
+        if (options.Oidc is not null) login += ", with single sign-on";
         foreach (string address in console.Addresses)
         {
             string usable = address.Replace("//0.0.0.0:", "//localhost:", StringComparison.Ordinal);
             string reach = usable == address ? "" : " on all interfaces";
-            yield return $"  open  {usable}   the console{reach}{login}{(options.IsReadOnly ? ", read-only" : "")}";
+            yield return $"  open  {usable}{options.Address.Path}   the console{reach}{login}{(options.IsReadOnly ? ", read-only" : "")}";
         }
+        if (options.Address.Url is not null) yield return $"  open  {options.Address}   the console, through your proxy";
         if (!options.HasPages)
             yield return "  This build lacks the console's pages. Install Node.js 20.19 or later with npm, and build Sluice again.";
     }

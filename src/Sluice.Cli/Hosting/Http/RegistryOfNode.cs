@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Cli.Support.Clients;
+using Sluice.Metadata.Configs;
 using Sluice.Registry;
 using Sluice.Security;
 using Sluice.Security.Sasl;
@@ -18,6 +19,7 @@ internal sealed class RegistryOfNode(BrokerSettings settings)
     public const string UserClaimSetting = "sasl.oauthbearer.sub.claim.name";
 
     private readonly ClientProperties _file = new ClientProperties { UsesJaasFile = false }.AddFile(settings.Registry.ClientFile);
+    private readonly OidcSettings? _oidc = ConsoleSignOn.ReadOidc(settings);
 
     /// <summary>Why the registry must not listen, or null. One open listener among others doesn't make the cluster open.</summary>
     public string? MissingLogin =>
@@ -36,7 +38,11 @@ internal sealed class RegistryOfNode(BrokerSettings settings)
 
     /// <summary>The listener that checks tokens, or null. It need not be the one that checks passwords.</summary>
     private ListenerEndpoint? OfTokens => (settings.Registry.BrokerListener is { } named ? [named] : Listeners)
-        .Where(ChecksTokens).MinBy(listener => listener == OfBrokers);
+        .Where(listener => ChecksTokens(listener) || (_oidc is not null && UsesSasl(listener)))
+        .MinBy(listener => (!ChecksTokens(listener), listener == OfBrokers));
+
+    /// <summary>Single sign-on, if its ID tokens are the only tokens.</summary>
+    private OidcSettings? OnlyOidc => OfTokens is { } listener && !ChecksTokens(listener) ? _oidc : null;
 
     private bool HasLogin => Mechanisms is not [] || OfTokens is not null || !string.IsNullOrEmpty(settings.Registry.Password);
 
@@ -54,7 +60,8 @@ internal sealed class RegistryOfNode(BrokerSettings settings)
         TokenUsers = OfTokens is { } listener
             ? new(Configure(listener, dialer, asBroker: false), [SaslMechanism.OAuthBearer], new() { Dial = dialer.DialAsync })
             : null,
-        UserClaim = (OfTokens is null ? null : FindOfTokens(OfTokens, UserClaimSetting)) ?? "sub",
+        UserPrefix = OnlyOidc?.UserPrefix ?? "",
+        UserClaim = OnlyOidc?.UserClaim ?? (OfTokens is null ? null : FindOfTokens(OfTokens, UserClaimSetting)) ?? "sub",
         Topic = settings.Registry.Topic,
         IdFile = Path.Join(settings.Disk.LogDirs[0], $"{settings.Registry.Topic}.highest-ids"),
         Password = settings.Registry.Password,

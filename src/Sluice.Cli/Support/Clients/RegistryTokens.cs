@@ -14,7 +14,9 @@ internal sealed class RegistryTokens(Func<string, string?> findSetting, HttpMess
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        request.Headers.Authorization = new("Bearer", await Task.Run(GetToken, cancellationToken).WaitAsync(cancellationToken));
+        // A person who has come to the console by single sign-on brings a token, and must not get the console's.
+        if (request.Headers.Authorization is not { Scheme: "Bearer" })
+            request.Headers.Authorization = new("Bearer", await Task.Run(GetToken, cancellationToken).WaitAsync(cancellationToken));
         return await base.SendAsync(request, cancellationToken);
     }
 

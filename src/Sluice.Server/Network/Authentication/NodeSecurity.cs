@@ -170,7 +170,17 @@ internal sealed class NodeSecurity
 
         if (listener.EnabledMechanisms.Count == 0)
             Report(listener, new(ListenerConfig.Enabled, $"{ListenerConfig.Enabled} is empty. Name a mechanism, such as SCRAM-SHA-512."));
+        AddIdTokens(listener with { Mechanism = "OAUTHBEARER" }, enabled);
         return enabled;
+    }
+
+    /// <summary>Like all of OAUTHBEARER, single sign-on is only for the listeners in the node's file.</summary>
+    private void AddIdTokens(ListenerConfig config, List<EnabledMechanism> enabled)
+    {
+        bool isInFile = _settings.Listeners.BrokerListeners.Any(own => (own.Name, own.Protocol) == (config.Name, config.Protocol));
+        if (_settings.Oidc is not { } oidc || !isInFile) return;
+        long maxSessionMs = config.FindNumber("connections.max.reauth.ms") ?? 0;
+        Try(config, () => _oauth.AddIdTokens(enabled, oidc, config.ToSecurityConfig(), maxSessionMs));
     }
 
     private PeerSecurity LoadPeer(ListenerConfig listener, string mechanismSetting, string laneName)

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 
-const program = process.env.SLUICE_PROGRAM ?? resolve(import.meta.dirname, "../../../Sluice.Cli/bin/Debug/net10.0/sluice");
+export const program = process.env.SLUICE_PROGRAM ?? resolve(import.meta.dirname, "../../../Sluice.Cli/bin/Debug/net10.0/sluice");
 const firstPort = Number(process.env.SLUICE_TEST_PORT ?? 0);
 let portsUsed = 0;
 
@@ -30,7 +30,7 @@ export class SluiceNode {
       const onOutput = (text: Buffer) => {
         output += text;
         const bootstrap = /ready in .*?(localhost:\d+)/.exec(output)?.[1];
-        const url = /open +(http:\/\/[\w.]+:\d+)\/?\s/.exec(output)?.[1];
+        const url = /open +(http:\/\/[\w.]+:\d+)[/\s]/.exec(output)?.[1];
         if (bootstrap && url) resolve(new SluiceNode(child, bootstrap, url));
       };
       child.stdout.on("data", onOutput);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.IdentityModel.JsonWebTokens;
+using Sluice.Metadata.Configs;
 using Sluice.Security;
 using Sluice.Security.OAuth;
 using Sluice.Security.Sasl;
@@ -23,6 +24,9 @@ internal sealed class JwtValidator
     private static readonly char[] Spaces = [' ', '\t', '\r', '\n'];
 
     private readonly SigningKeys? _keys;
+    private readonly OidcSettings? _oidc;
+    private readonly string _issuerSetting = IssuerSetting;
+    private readonly string _audienceSetting = AudienceSetting;
     private readonly Func<long> _nowMs;
     private readonly string _userClaim;
     private readonly string _scopeClaim;
@@ -41,6 +45,15 @@ internal sealed class JwtValidator
         _skewMs = settings.Number("sasl.oauthbearer.clock.skew.seconds", 30) * 1000;
         (_issuer, _audiences) = (settings.Text(IssuerSetting), settings.Text(AudienceSetting)?.Split(',', Items) ?? []);
         _takesAnyAudience = _audiences.Length == 0 && settings.IsTrue(AnyAudienceSetting);
+    }
+
+    /// <summary>Accepts the ID tokens of the people who log in to the console.</summary>
+    public JwtValidator(OidcSettings oidc, SigningKeys keys, Func<long> nowMs)
+    {
+        (_oidc, _keys, _nowMs) = (oidc, keys, nowMs);
+        (_userClaim, _scopeClaim, _skewMs) = (oidc.UserClaim, "scope", OidcSettings.ClockSkewMs);
+        (_issuer, _issuerSetting) = (oidc.Issuer, OidcSettings.IssuerName);
+        (_audiences, _audienceSetting) = ([oidc.ClientId], OidcSettings.ClientIdName);
     }
 
     private JwtValidator(OAuthSettings settings)
@@ -66,6 +79,7 @@ internal sealed class JwtValidator
             else if (token.Alg != "none" || !text.EndsWith('.'))
                 throw Refuse($"The token is signed, but {SigningKeys.UrlSetting} is not set.");
             long endMs = CheckTimes(token);
+            if (_oidc is not null) return new SaslIdentity(NamePerson(token, _oidc), endMs);
             if (!token.TryGetPayloadValue(_userClaim, out object claim) || (claim as string)?.Trim(Spaces) is not { Length: > 0 } user)
                 throw Refuse($"The token has no text in the claim {_userClaim}, which names the user.");
             CheckScopes(token);
@@ -78,16 +92,23 @@ internal sealed class JwtValidator
         }
     }
 
+    private static KafkaPrincipal NamePerson(JsonWebToken token, OidcSettings oidc)
+    {
+        return oidc.TryNameUser(FindClaim, out string? user, out string? refusal) ? KafkaPrincipal.User(user) : throw Refuse(refusal);
+
+        object? FindClaim(string name) => token.TryGetPayloadValue(name, out object? value) ? value : null;
+    }
+
     private void CheckOrigin(JsonWebToken token, SigningKeys keys)
     {
         if (token.TryGetHeaderValue("crit", out object _)) throw Refuse("The token needs an extension of JWT (crit).");
         if (keys.CheckSignature(token) is { } reason) throw Refuse(reason);
         if (_issuer is not null && token.Issuer != _issuer)
-            throw Refuse($"The token is from {PeerText.Quote(token.Issuer)}, which is not {IssuerSetting}.");
+            throw Refuse($"The token is from {PeerText.Quote(token.Issuer)}, which is not {_issuerSetting}.");
         if (_takesAnyAudience) return;
         // As in Kafka 4.3, a token that names an audience is not for a listener that expects none.
         if (_audiences.Length == 0 ? token.TryGetPayloadValue("aud", out object _) : !token.Audiences.Intersect(_audiences).Any())
-            throw Refuse($"The token is for {PeerText.Quote(string.Join(',', token.Audiences))}, which is not in {AudienceSetting}.");
+            throw Refuse($"The token is for {PeerText.Quote(string.Join(',', token.Audiences))}, which is not in {_audienceSetting}.");
     }
 
     private long CheckTimes(JsonWebToken token)

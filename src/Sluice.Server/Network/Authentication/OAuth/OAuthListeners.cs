@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Configs;
 using Sluice.Security;
 using Sluice.Security.OAuth;
 using Sluice.Server.Settings;
@@ -12,6 +13,7 @@ internal sealed partial class OAuthListeners(ILogger log)
     private const string SignedHandler = "OAuthBearerValidatorCallbackHandler";
 
     private readonly List<SigningKeys> _keys = [];
+    private JwtValidator? _idTokens;
 
     /// <summary>Waits for the keys of the provider.</summary>
     /// <exception cref="SecurityConfigException">A setting is wrong, or there are no keys.</exception>
@@ -37,6 +39,20 @@ internal sealed partial class OAuthListeners(ILogger log)
 
         LogUnsecured(log, OwnSettings.UnsecuredTokens);
         return new OAuthMechanism(JwtValidator.CreateUnsecured(settings));
+    }
+
+    /// <summary>Adds the console's ID tokens to what a listener accepts. All listeners share the keys, and none waits for them.</summary>
+    /// <exception cref="SecurityConfigException">The file with the provider's authority can't be used.</exception>
+    public void AddIdTokens(List<EnabledMechanism> enabled, OidcSettings oidc, SecurityConfig config, long maxSessionMs)
+    {
+        if (_idTokens is null)
+        {
+            _keys.Add(new SigningKeys(new KeyDiscovery(oidc, config), log));
+            _idTokens = new JwtValidator(oidc, _keys[^1], config.NowMs);
+        }
+        int own = enabled.FindIndex(static candidate => candidate.Mechanism is OAuthMechanism);
+        if (own < 0) enabled.Add(new EnabledMechanism(new OAuthMechanism(_idTokens), maxSessionMs));
+        else enabled[own] = enabled[own] with { Mechanism = ((OAuthMechanism)enabled[own].Mechanism).WithIdTokens(_idTokens) };
     }
 
     /// <summary>Each listener gets a lane, so that one silent provider doesn't delay the keys of another.</summary>

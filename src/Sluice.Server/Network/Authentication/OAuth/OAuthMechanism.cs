@@ -6,13 +6,38 @@ using Sluice.Security.Sasl;
 namespace Sluice.Server.Network.Authentication.OAuth;
 
 /// <summary>The server's side of OAUTHBEARER. <see cref="BearerMessage"/> describes the exchange.</summary>
-internal sealed class OAuthMechanism(JwtValidator validator) : ISaslMechanism
+/// <param name="validator">Checks the tokens.</param>
+/// <param name="idTokens">Checks those that the first has refused, if a listener has both its own OAuth and single sign-on.</param>
+internal sealed class OAuthMechanism(JwtValidator validator, JwtValidator? idTokens = null) : ISaslMechanism
 {
     public string Name => BearerMessage.Mechanism;
 
-    public ISaslServer AcceptLogin() => new Login(validator);
+    public ISaslServer AcceptLogin() => new Login(this);
 
-    private sealed class Login(JwtValidator validator) : ISaslServer
+    public OAuthMechanism WithIdTokens(JwtValidator ofConsole) => new(validator, ofConsole);
+
+    private SaslIdentity Validate(string token)
+    {
+        SaslException first;
+        try
+        {
+            return validator.Validate(token);
+        }
+        catch (SaslException e) when (idTokens is not null)
+        {
+            first = e;
+        }
+        try
+        {
+            return idTokens.Validate(token);
+        }
+        catch (SaslException second)
+        {
+            throw new SaslException(first.Message) { Detail = $"{first.Detail} It is no ID token of the console either: {second.Detail}" };
+        }
+    }
+
+    private sealed class Login(OAuthMechanism mechanism) : ISaslServer
     {
         private SaslException? _refusal;
 
@@ -26,7 +51,7 @@ internal sealed class OAuthMechanism(JwtValidator validator) : ISaslMechanism
             SaslIdentity identity;
             try
             {
-                identity = validator.Validate(token);
+                identity = mechanism.Validate(token);
             }
             catch (SaslException e)
             {

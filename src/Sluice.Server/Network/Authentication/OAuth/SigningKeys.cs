@@ -15,12 +15,16 @@ namespace Sluice.Server.Network.Authentication.OAuth;
 internal sealed partial class SigningKeys : LaneTimer
 {
     public const string UrlSetting = "sasl.oauthbearer.jwks.endpoint.url";
+    public const string BackoffSetting = "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms";
+    public const string MaxBackoffSetting = "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms";
 
     /// <summary>Anybody can name unknown keys, but that causes only one request in this time.</summary>
     private const int UnknownKeyPauseMs = 10_000;
     private const int MinPauseMs = 1000;
+    private const int HourMs = 3_600_000;
 
     private readonly ProviderEndpoint _endpoint;
+    private readonly KeyDiscovery? _discovery;
     private readonly long _refreshMs;
     private readonly ILogger _log;
     private volatile SigningKey[] _keys;
@@ -33,9 +37,8 @@ internal sealed partial class SigningKeys : LaneTimer
     public SigningKeys(OAuthSettings settings, ILogger log)
     {
         _log = log;
-        _endpoint = new ProviderEndpoint(
-            settings, UrlSetting, "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms");
-        _refreshMs = (long)Math.Clamp(settings.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000), MinPauseMs, int.MaxValue);
+        _endpoint = new ProviderEndpoint(settings, UrlSetting, BackoffSetting, MaxBackoffSetting);
+        _refreshMs = (long)Math.Clamp(settings.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms", HourMs), MinPauseMs, int.MaxValue);
         try
         {
             _keys = Read(retries: true);
@@ -51,9 +54,13 @@ internal sealed partial class SigningKeys : LaneTimer
         }
     }
 
+    /// <summary>Begins without keys, so that a node starts while the console's provider is down.</summary>
+    public SigningKeys(KeyDiscovery discovery, ILogger log) =>
+        (_discovery, _endpoint, _refreshMs, _keys, _log) = (discovery, discovery.Document, HourMs, [], log);
+
     public void RefreshOn(Lane lane)
     {
-        lane.Post(own => own.Arm(this, own.Now.PlusMs(_refreshMs)));
+        lane.Post(own => own.Arm(this, own.Now.PlusMs(_keys.Length == 0 ? 0 : _refreshMs)));
         _lane = lane;
     }
 
@@ -94,8 +101,8 @@ internal sealed partial class SigningKeys : LaneTimer
         lane.Arm(this, due);
     }
 
-    private SigningKey[] Read(bool retries) =>
-        SigningKey.ParseSet(_endpoint.Fetch(retries)) ?? throw new SaslException($"{_endpoint} is not a JSON Web Key Set. Check the URL.");
+    private SigningKey[] Read(bool retries) => SigningKey.ParseSet(_discovery?.FetchKeys() ?? _endpoint.Fetch(retries))
+        ?? throw new SaslException($"{_endpoint} is not a JSON Web Key Set. Check the URL.");
 
     [LoggerMessage(190, LogLevel.Warning, "{Reason} The node uses the OAuth keys that it has, and tries again.")]
     private static partial void LogFailed(ILogger log, string reason);

@@ -5,15 +5,18 @@ import { ErrorBoundary } from "./ErrorBoundary";
 import { LoginPage } from "./LoginPage";
 import { findScreen } from "./screens";
 import { Sidebar } from "./Sidebar";
+import { signOn } from "./signOn";
 
 export function App() {
   const current = session.use();
-  const first = useApi<Session>(current ? null : "session");
+  const { isFinishing } = signOn.use();
+  const first = useApi<Session>(current || isFinishing ? null : "session");
   useEffect(() => first.data && session.set(first.data), [first.data]);
 
   if (!current)
     return (
       <main className="login">
+        {isFinishing && <p className="loading">Logging in…</p>}
         <Loaded from={first}>{() => null}</Loaded>
       </main>
     );

@@ -2,10 +2,12 @@ import { useEffect, useState } from "react";
 import { change, session, useSession, type Session } from "../lib";
 import { Form, TextField } from "../ui";
 import logo from "./logo.svg";
+import { SignOnChoice } from "./SignOnChoice";
 
 /** Stands in for any screen, so the address is still the same after the login. */
 export function LoginPage() {
-  const hasUsers = useSession().login === "sasl";
+  const { login, oidc } = useSession();
+  const hasUsers = login === "sasl";
   const [user, setUser] = useState(hasUsers ? "" : "admin");
   const [password, setPassword] = useState("");
   const logIn = async () => session.set(await change<Session>("POST", "session", { user, password }));
@@ -18,21 +20,27 @@ export function LoginPage() {
       <div className="card stack">
         <img src={logo} alt="" width={40} height={40} />
         <h1>Log in to Sluice</h1>
-        <p className="muted">
-          {hasUsers ? "Use your Kafka user. You can see and do what its ACLs allow." : "Use the password that was set for this console."}
-        </p>
-        <Form submit="Log in" changes={false} onSubmit={logIn}>
-          <TextField label="User" value={user} onChange={setUser} autoComplete="username" autoFocus={hasUsers} required />
-          <TextField
-            label="Password"
-            type="password"
-            value={password}
-            onChange={setPassword}
-            autoComplete="current-password"
-            autoFocus={!hasUsers}
-            required
-          />
-        </Form>
+        {oidc && <SignOnChoice {...oidc} />}
+        {login !== "oidc" && (
+          <>
+            <p className="muted">
+              {oidc ? "Or use " : "Use "}
+              {hasUsers ? "your Kafka user. You can see and do what its ACLs allow." : "the password that was set for this console."}
+            </p>
+            <Form submit="Log in" changes={false} onSubmit={logIn}>
+              <TextField label="User" value={user} onChange={setUser} autoComplete="username" autoFocus={hasUsers && !oidc} required />
+              <TextField
+                label="Password"
+                type="password"
+                value={password}
+                onChange={setPassword}
+                autoComplete="current-password"
+                autoFocus={!hasUsers && !oidc}
+                required
+              />
+            </Form>
+          </>
+        )}
       </div>
     </main>
   );

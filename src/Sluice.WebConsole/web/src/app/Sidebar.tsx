@@ -5,6 +5,7 @@ import logo from "./logo.svg";
 import { PreferencesDialog } from "./PreferencesDialog";
 import { areas, type Area } from "./screens";
 import { ShortcutsDialog } from "./ShortcutsDialog";
+import { signOn } from "./signOn";
 
 export function Sidebar({ current }: { current?: Area }) {
   const me = useSession();
@@ -12,7 +13,10 @@ export function Sidebar({ current }: { current?: Area }) {
   const close = () => setDialog(undefined);
   const logOut = () =>
     change("DELETE", "session").then(
-      () => session.set({ ...me, loggedIn: false }),
+      () => {
+        signOn.set({ hasLoggedOut: me.byOidc });
+        session.set({ ...me, loggedIn: false });
+      },
       (error: Error) => toast(error.message),
     );
   useShortcut("?", () => setDialog("shortcuts"));
@@ -37,7 +41,7 @@ export function Sidebar({ current }: { current?: Area }) {
         </Button>
         {me.login !== "none" && (
           <Button kind="quiet" icon="logout" onClick={logOut}>
-            Log out {me.user}
+            <span className="log-out">Log out {me.user}</span>
           </Button>
         )}
       </div>

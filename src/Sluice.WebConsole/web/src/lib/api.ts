@@ -1,5 +1,5 @@
 import { parseJson } from "./json";
-import { href, type Query } from "./router";
+import { browserPath, href, type Query } from "./router";
 import { session } from "./session";
 import { createStore } from "./store";
 
@@ -17,7 +17,7 @@ export class ApiError extends Error {
 /** Counts the changes that this tab has asked for. Whatever is shown is loaded again after each. */
 export const changes = createStore(0);
 
-export const apiPath = (path: string, query?: Query) => href(`/api/v1/${path}`, query);
+export const apiPath = (path: string, query?: Query) => href(browserPath(`/api/v1/${path}`), query);
 
 export const get = <T>(path: string, query?: Query, signal?: AbortSignal) => send<T>(apiPath(path, query), { signal });
 

@@ -3,7 +3,19 @@ import { createStore } from "./store";
 
 export type Query = Record<string, string | number | boolean | null | undefined>;
 
-const address = createStore(new URL(location.href));
+/** The path below which the console is served, such as "/kafka". Screens write and read their addresses without it. */
+export const basePath = document.documentElement.dataset.path ?? "";
+
+/** Turns an address within the console into the one that the browser needs. */
+export const browserPath = (to: string) => (to.startsWith("/") ? basePath + to : to);
+
+function readAddress() {
+  const url = new URL(location.href);
+  if (`${url.pathname}/`.startsWith(`${basePath}/`)) url.pathname = url.pathname.slice(basePath.length);
+  return url;
+}
+
+const address = createStore(readAddress());
 addEventListener("popstate", () => onMoved(undefined));
 
 /** What the last screen has passed to this one. In the browser's history, the next user could find it. */
@@ -12,7 +24,7 @@ session.subscribe(() => (passedState = undefined));
 
 function onMoved(state: unknown) {
   passedState = state;
-  address.set(new URL(location.href));
+  address.set(readAddress());
 }
 
 /** Adds a query to a path. Empty values are left out. */
@@ -26,14 +38,16 @@ export const topicPath = (topic: string, tab?: string) => `/topics/${encodeURICo
 export const groupPath = (name: string) => href("/group", { name });
 
 export function navigate(to: string, { replace = false, state = undefined as unknown } = {}) {
-  history[replace ? "replaceState" : "pushState"](null, "", to);
+  history[replace ? "replaceState" : "pushState"](null, "", browserPath(to));
   onMoved(state);
 }
 
 /** Changes some values of the address, without a new entry in the browser's history. */
 export function setParams(values: Query) {
-  navigate(href(location.pathname, { ...Object.fromEntries(address.get().searchParams), ...values }), { replace: true });
+  navigate(href(address.get().pathname, { ...Object.fromEntries(address.get().searchParams), ...values }), { replace: true });
 }
+
+export const getAddress = address.get;
 
 export const useAddress = address.use;
 

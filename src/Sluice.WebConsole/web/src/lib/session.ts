@@ -2,7 +2,11 @@ import { createStore } from "./store";
 
 export interface Session {
   loggedIn: boolean;
-  login: "none" | "password" | "sasl";
+  /** It is "oidc" only if nobody can log in with a password. */
+  login: "none" | "password" | "sasl" | "oidc";
+  oidc?: { provider: string; logoutUrl?: string | null } | null;
+  /** The user has come by single sign-on. */
+  byOidc: boolean;
   user?: string | null;
   readOnly: boolean;
   version: string;

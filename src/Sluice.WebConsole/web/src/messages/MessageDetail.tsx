@@ -1,5 +1,5 @@
 import { useState } from "react";
-import { change, format, href, navigate, topicPath } from "../lib";
+import { browserPath, change, format, href, navigate, topicPath } from "../lib";
 import { DeleteRecordsDialog } from "../topics/DeleteRecordsDialog";
 import { Button, CopyButton, FormDialog, Link, Notice, toast } from "../ui";
 import { decode, formats as allFormats, indentJson, isCut, loadedSize } from "./decode";
@@ -78,7 +78,7 @@ export function MessageDetail({ topic, isInternal, preview, formats }: Props) {
         )}
         <CopyButton
           label="Copy link"
-          text={location.origin + messagePath(topic, message, { keyAs: inLink(keyAs), valueAs: inLink(valueAs) })}
+          text={location.origin + browserPath(messagePath(topic, message, { keyAs: inLink(keyAs), valueAs: inLink(valueAs) }))}
         />
         {!isInternal && (
           <div className="actions">

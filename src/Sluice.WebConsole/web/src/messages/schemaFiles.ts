@@ -1,4 +1,4 @@
-import { ask, createStore } from "../lib";
+import { ask, basePath, createStore } from "../lib";
 
 export type Part = "key" | "value";
 
@@ -11,7 +11,7 @@ export interface SchemaFiles {
   files: { name: string; text: string }[];
 }
 
-const storageKey = "sluice.schemaFiles";
+const storageKey = `sluice.schemaFiles${basePath}`;
 const maxKept = 20;
 
 /** By subject, the last one chosen at the end. */

@@ -1,5 +1,5 @@
 import type { ComponentProps, MouseEvent } from "react";
-import { navigate } from "../lib";
+import { browserPath, navigate } from "../lib";
 
 export function Link({ to, ...rest }: { to: string } & Omit<ComponentProps<"a">, "onClick">) {
   function onClick(event: MouseEvent) {
@@ -7,5 +7,5 @@ export function Link({ to, ...rest }: { to: string } & Omit<ComponentProps<"a">,
     event.preventDefault();
     navigate(to);
   }
-  return <a href={to} onClick={onClick} {...rest} />;
+  return <a href={browserPath(to)} onClick={onClick} {...rest} />;
 }

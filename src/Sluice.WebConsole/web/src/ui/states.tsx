@@ -31,11 +31,11 @@ interface EmptyProps {
 
 /** Stands where there is nothing to show, and says how to get something there. */
 export function Empty({ title, cli, filteredByAcls, action, children }: EmptyProps) {
-  const { login, user } = useSession();
+  const { login, user, byOidc } = useSession();
   return (
     <div className="empty">
       <strong>{title}</strong>
-      {filteredByAcls && login === "sasl" && <p>Some may be hidden: you see only what the ACLs allow {user} to describe.</p>}
+      {filteredByAcls && (login === "sasl" || byOidc) && <p>Some may be hidden: you see only what the ACLs allow {user} to describe.</p>}
       {children && <div className="muted">{children}</div>}
       {cli && <Command text={cli} />}
       {action}

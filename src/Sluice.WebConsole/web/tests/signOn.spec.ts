@@ -1,0 +1,157 @@
+import type { Page } from "@playwright/test";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { expect, SluiceNode, test } from "./harness";
+import { findFreePorts } from "./loopback";
+import { PathProxy } from "./PathProxy";
+import { program } from "./SluiceNode";
+import { client, TestProvider } from "./TestProvider";
+
+const proxy = new PathProxy();
+const provider = new TestProvider();
+let node: SluiceNode;
+let saslAddress: string;
+let inNode: string;
+let standalone: string;
+let adminCookie = "";
+
+const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
+const signOnButton = (page: Page) => button(page, "Continue with single sign-on");
+
+async function signOn(page: Page, email: string) {
+  await signOnButton(page).click();
+  await page.getByLabel("Email").fill(email);
+  await page.keyboard.press("Enter");
+}
+
+/** The administrator has a password, which goes on working beside single sign-on. */
+async function postAsAdmin(path: string, body: unknown) {
+  const headers = { "X-Sluice": "1", Cookie: adminCookie };
+  const response = await fetch(`${inNode}/api/v1/${path}`, { method: "POST", headers, body: JSON.stringify(body) });
+  expect(response.ok, await response.text()).toBe(true);
+  adminCookie ||= response.headers.get("Set-Cookie")!.split(";")[0];
+}
+
+// These tests don't need the shared node.
+test.use({ baseURL: "" });
+
+test.beforeAll(async () => {
+  await proxy.start();
+  [inNode, standalone] = [`${proxy.origin}/tools/kafka`, `${proxy.origin}/other`];
+  await provider.start([inNode, standalone]);
+  const [inner, controller, outer] = (await findFreePorts(3)).map(port => `localhost:${port}`);
+  const listeners = `PLAINTEXT://${inner},CONTROLLER://${controller},USERS://${outer}`;
+  saslAddress = outer;
+  provider.isDown = true; // The node must start without it.
+  node = await SluiceNode.start({
+    listeners,
+    "advertised.listeners": listeners,
+    "controller.quorum.bootstrap.servers": controller,
+    "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,USERS:SASL_PLAINTEXT",
+    "sasl.enabled.mechanisms": "PLAIN",
+    "listener.name.users.plain.sasl.jaas.config": 'org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="sesame";',
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users": "User:ANONYMOUS;User:admin",
+    "sluice.console.url": inNode,
+    "sluice.console.oidc.issuer": provider.issuer,
+    "sluice.console.oidc.client.id": client.client_id,
+    "sluice.console.oidc.client.secret": client.client_secret,
+    "sluice.console.oidc.users": "*@example.com",
+  });
+  provider.isDown = false;
+  proxy.routes.push({ path: "/tools/kafka", port: Number(new URL(node.url).port), strips: false });
+
+  await postAsAdmin("session", { user: "admin", password: "sesame" });
+  const acl = { permission: "Allow", operation: "Read", type: "Topic", name: "orders", pattern: "Literal", host: "*" };
+  await postAsAdmin("acls", [{ ...acl, principal: "User:oidc/ann@example.com" }]);
+  for (const name of ["orders", "salaries"]) {
+    await postAsAdmin("topics", { name, partitions: 1 });
+    await postAsAdmin(`schemas?subject=${name}-value`, { text: '{"type":"record","name":"Empty","fields":[]}' });
+    await postAsAdmin(`topics/${name}/messages`, { value: { text: "first tea" } });
+  }
+});
+
+test.afterEach(() => expect(proxy.strays).toEqual([]));
+
+test.afterAll(async () => {
+  await node?.stop();
+  proxy.stop();
+  provider.stop();
+});
+
+test("below a path, a person follows a link, signs on, does what the ACLs allow, and logs out", async ({ page, inspect }) => {
+  const link = `${inNode}/topics/orders/messages?partition=0`;
+  await page.goto(link);
+  await signOn(page, "ann@example.com");
+  await expect(page.getByText("first tea")).toBeVisible();
+  await expect(page).toHaveURL(link);
+  await expect(page.locator('a[href^="/"]:not([href^="/tools/kafka/"])')).toHaveCount(0);
+
+  await button(page, "Export").click();
+  const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Download").click()]);
+  expect(await readFile(await download.path(), "utf8")).toContain("first tea");
+
+  await page.reload();
+  await expect(page.getByText("first tea")).toBeVisible();
+  await page.keyboard.press("Space");
+  await expect(page).toHaveURL(`${link}&tail=live`);
+  await postAsAdmin("topics/orders/messages", { value: { text: "live tea" } });
+  await expect(page.getByText("live tea")).toBeVisible();
+
+  await page.getByRole("link", { name: "Schemas" }).click();
+  await expect(page.getByRole("link", { name: /-value$/ })).toHaveText(["orders-value"]);
+  await page.goto(`${inNode}/topics/salaries/messages`);
+  await expect(page.getByRole("alert").first()).toContainText("ACL");
+
+  await button(page, "Log out oidc/ann@example.com").click();
+  await expect.poll(() => provider.revocations).toBe(1);
+  await expect(signOnButton(page)).toBeVisible();
+  expect((await page.request.get(`${inNode}/api/v1/topics`)).status()).toBe(401);
+  await inspect("sign-on");
+  await page.getByRole("link", { name: "Log out there too" }).click();
+  await button(page, "Yes").click();
+  await expect(page.getByText("Logged out at the provider")).toBeVisible();
+});
+
+test("the login page says that the provider is down, and that somebody may not log in", async ({ page }) => {
+  await page.goto(inNode);
+  provider.isDown = true;
+  await signOnButton(page).click();
+  await expect(page.getByRole("alert")).toContainText("is not available");
+  provider.isDown = false;
+  await signOn(page, "guest@example.org");
+  await expect(page.getByRole("alert")).toContainText("guest@example.org may not log in");
+});
+
+test("sluice console works behind a proxy that strips its path, and renews tokens until the provider refuses", async ({ page }) => {
+  const [port] = await findFreePorts(1);
+  proxy.routes.push({ path: "/other", port, strips: true });
+  const cluster = ["-b", saslAddress, "-X", "security.protocol=SASL_PLAINTEXT"];
+  const oidc = ["--oidc-issuer", provider.issuer, "--oidc-client-id", client.client_id];
+  const child = spawn(program, ["console", ...cluster, ...oidc, "--listen", `http://127.0.0.1:${port}`, "--url", standalone], {
+    env: { ...process.env, SLUICE_CONSOLE_OIDC_CLIENT_SECRET: client.client_secret },
+  });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", text => (output += text));
+  try {
+    await expect.poll(() => output).toContain(`open  ${standalone}`);
+    provider.tokenSeconds = 12;
+    await page.goto(`${standalone}/topics/orders/messages?tail=live`);
+    await expect(signOnButton(page)).toBeVisible();
+    await expect(page.getByLabel("Password")).toHaveCount(0);
+    await signOn(page, "ann@example.com");
+    await expect(page.getByText("first tea")).toBeVisible();
+    expect((await page.request.get(`${inNode}/api/v1/topics`)).status()).toBe(401);
+
+    // By the third renewal, the broker no longer serves a connection with the first token.
+    await expect.poll(() => provider.renewals).toBeGreaterThanOrEqual(3);
+    await postAsAdmin("topics/orders/messages", { value: { text: "late tea" } });
+    await expect(page.getByText("late tea")).toBeVisible();
+    provider.disabled.add("ann@example.com");
+    await expect(signOnButton(page)).toBeVisible();
+    await expect.poll(() => output).toContain("invalid_grant");
+  } finally {
+    if (child.kill()) await once(child, "exit");
+  }
+});

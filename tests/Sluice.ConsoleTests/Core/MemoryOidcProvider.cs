@@ -1,0 +1,53 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
+using Sluice.Metadata.Configs;
+
+namespace Sluice.ConsoleTests.Core;
+
+/// <summary>An OpenID Connect provider that makes the mistakes which the real one in the browser's tests doesn't.</summary>
+internal sealed class MemoryOidcProvider(TimeProvider time) : HttpMessageHandler
+{
+    private const string Issuer = "https://login.test";
+
+    public OidcSettings Settings { get; } =
+        new() { Issuer = Issuer, ClientId = "console", UserClaim = "email", UserPrefix = "oidc/", Users = ["*@example.com"], Scopes = [] };
+
+    public JsonObject Claims { get; } = new() { ["iss"] = Issuer, ["aud"] = "console", ["sub"] = "1", ["email"] = "ann@example.com" };
+
+    public ECDsa PublishedKey { get; set; } = CreateKey();
+
+    /// <summary>Null signs with the published key.</summary>
+    public ECDsa? SigningKey { get; set; }
+
+    /// <summary>What every request gets instead of its response.</summary>
+    public (int Status, string Body)? Failure { get; set; }
+
+    public static ECDsa CreateKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
+
+    public string Issue()
+    {
+        JsonNode claims = Claims.DeepClone();
+        claims["exp"] ??= time.GetUtcNow().AddMinutes(10).ToUnixTimeSeconds();
+        var signer = new SigningCredentials(new ECDsaSecurityKey(SigningKey ?? PublishedKey), "ES256");
+        return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(claims.ToJsonString(), signer);
+    }
+
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        if (Failure is var (status, text))
+            return Task.FromResult(new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(text) });
+        ECPoint point = PublishedKey.ExportParameters(includePrivateParameters: false).Q;
+        var key = new { kty = "EC", crv = "P-256", x = Base64UrlEncoder.Encode(point.X), y = Base64UrlEncoder.Encode(point.Y) };
+        object body = request.RequestUri!.AbsolutePath switch
+        {
+            "/keys" => new { keys = new[] { key } },
+            "/token" => new { id_token = Issue() },
+            _ => new { issuer = Issuer, authorization_endpoint = Issuer, token_endpoint = $"{Issuer}/token", jwks_uri = $"{Issuer}/keys" },
+        };
+        return Task.FromResult(new HttpResponseMessage { Content = JsonContent.Create(body) });
+    }
+}

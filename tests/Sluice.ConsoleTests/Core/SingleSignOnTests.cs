@@ -1,0 +1,113 @@
+using System.Text.Json.Nodes;
+using System.Web;
+using Sluice.WebConsole;
+using Sluice.WebConsole.Sessions.Oidc;
+using Xunit;
+
+namespace Sluice.ConsoleTests.Core;
+
+public sealed class SingleSignOnTests : IDisposable
+{
+    private readonly StillClock _clock = new();
+    private readonly MemoryOidcProvider _server;
+    private readonly OidcProvider _provider;
+    private readonly IdTokenValidator _validator;
+
+    public SingleSignOnTests()
+    {
+        _server = new MemoryOidcProvider(_clock);
+        _provider = new OidcProvider(_server.Settings, _server);
+        _validator = new IdTokenValidator(_server.Settings, _provider, _clock);
+    }
+
+    [Fact]
+    public async Task Only_the_browser_that_began_a_login_finishes_it_and_its_session_ends_with_the_token()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(console: options =>
+            (options.Oidc, options.CreateProviderHandler, options.Time) = (_server.Settings, () => _server, _clock));
+        Assert.Equal(405, (await console.TryAsync("POST", "session", new { user = "admin", password = "x" })).Status);
+        var query = HttpUtility.ParseQueryString(new Uri((string)(await console.SendAsync("POST", "oidc/start"))["url"]!).Query);
+        await console.SendAsync("POST", "oidc/start"); // another tab
+        _server.Claims["nonce"] = query["nonce"];
+        var callback = new { state = query["state"], code = "code" };
+
+        Assert.Equal(400, (await console.TryAsync("POST", "oidc/finish", callback with { state = "other" })).Status);
+        Assert.Equal(401, (await console.TryAsync("GET", "access")).Status);
+        Assert.Equal("oidc/ann@example.com", (string?)(await console.SendAsync("POST", "oidc/finish", callback))["user"]);
+        Assert.Equal(400, (await console.TryAsync("POST", "oidc/finish", callback)).Status);
+        await console.GetAsync("access");
+
+        _clock.Now += TimeSpan.FromMinutes(10);
+        Assert.Equal(401, (await console.TryAsync("GET", "access")).Status);
+    }
+
+    [Theory]
+    [InlineData("iss", "\"https://other.test\"", "Issuer")]
+    [InlineData("aud", "\"wiki\"", "Audience")]
+    [InlineData("exp", "1000", "Lifetime")]
+    [InlineData("nonce", "\"other\"", "nonce")]
+    [InlineData("email", "\"ann@example.org\"", "may not log in")]
+    [InlineData("email_verified", "false", "not verified")]
+    public async Task A_token_with_a_wrong_claim_is_refused(string claim, string json, string reason)
+    {
+        _server.Claims["nonce"] = "ours";
+        _server.Claims[claim] = JsonNode.Parse(json);
+        OidcException failure = await Assert.ThrowsAsync<OidcException>(() => _validator.ValidateAsync(_server.Issue(), "ours"));
+        Assert.Contains(reason, failure.ForLog, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_key_counts_only_once_it_is_published()
+    {
+        _server.SigningKey = MemoryOidcProvider.CreateKey();
+        await Assert.ThrowsAsync<OidcException>(LogInAsync);
+        _server.PublishedKey = _server.SigningKey;
+        Assert.False((await LogInAsync()).IsOver);
+    }
+
+    [Theory]
+    [InlineData(400, """{"error":"invalid_grant"}""", true)]
+    [InlineData(403, """{"error":"invalid_grant"}""", true)]
+    [InlineData(503, """{"error":"temporarily_unavailable"}""", false)]
+    [InlineData(403, "<html>", false)]
+    [InlineData(400, "[]", false)]
+    [InlineData(200, "{}", false)]
+    [InlineData(200, "[]", false)]
+    [InlineData(200, "", false)]
+    public async Task A_refused_renewal_ends_a_session_and_an_outage_does_not(int status, string body, bool ends)
+    {
+        OidcGrant grant = await LogInAsync();
+        _server.Failure = (status, body);
+        await grant.RenewAsync();
+        Assert.Equal(ends, grant.IsOver);
+        await Assert.ThrowsAsync<OidcException>(() => _provider.DiscoverAsync(refresh: true));
+    }
+
+    [Theory]
+    [InlineData("sub")]
+    [InlineData("email")]
+    public async Task A_renewal_extends_a_session_but_never_changes_its_user(string claim)
+    {
+        OidcGrant grant = await LogInAsync();
+        _clock.Now += TimeSpan.FromMinutes(6);
+        await grant.RenewAsync();
+        _clock.Now += TimeSpan.FromMinutes(6);
+        Assert.False(grant.IsOver);
+
+        _server.Claims[claim] = "bob@example.com";
+        await grant.RenewAsync();
+        Assert.True(grant.IsOver);
+    }
+
+    public void Dispose()
+    {
+        _provider.Dispose();
+        _server.Dispose();
+    }
+
+    private async Task<OidcGrant> LogInAsync()
+    {
+        var options = new ConsoleOptions { Listeners = [], Client = new(), Time = _clock };
+        return new OidcGrant(options, _provider, _validator, await _validator.ValidateAsync(_server.Issue(), nonce: null), "refresh");
+    }
+}

@@ -1,0 +1,128 @@
+using System.Text;
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Metadata.Configs;
+using Sluice.Security.OAuth;
+using Sluice.Security.Sasl;
+using Sluice.Server.Network.Authentication;
+using Sluice.Server.Network.Authentication.OAuth;
+using Sluice.Server.Runtime;
+using Xunit;
+
+namespace Sluice.Tests.Security.OAuth;
+
+/// <summary>Which ID tokens of the console a broker accepts, and how it finds their keys.</summary>
+public sealed class IdTokenTests
+{
+    private const string GoodDocument = """{"issuer":"https://login.test","jwks_uri":"https://keys.test/"}""";
+
+    private readonly FakeProvider _keys = new();
+    private readonly ListLogger _log = new();
+    private readonly List<EnabledMechanism> _enabled = [];
+    private readonly SteppingScheduler _scheduler;
+    private readonly DiscoverableProvider _provider;
+
+    public IdTokenTests() => (_scheduler, _provider) = (new SteppingScheduler(_keys.Time, new Prng(1)), new DiscoverableProvider(_keys));
+
+    [Theory]
+    [InlineData("", "", "User:oidc/ann@example.com")]
+    [InlineData("users=bob,*@EXAMPLE.com", "'email_verified':true,'azp':'console'", "User:oidc/ann@example.com")]
+    [InlineData("user.claim=sub", "'sub':'admin','email_verified':false", "User:oidc/admin")]
+    [InlineData("user.prefix=", "", "User:ann@example.com")]
+    public void A_person_is_named_by_the_prefix_and_the_claim(string setting, string claims, string user)
+    {
+        Start(setting);
+        Assert.Equal(user, LogIn(Issue(claims)));
+    }
+
+    [Theory]
+    [InlineData("", "'iss':'https://other.test'", OidcSettings.IssuerName)]
+    [InlineData("", "'aud':'wiki'", OidcSettings.ClientIdName)]
+    [InlineData("", "'aud':['wiki','console'],'azp':'wiki'", "another application")]
+    [InlineData("", "'exp':999000", "expired")]
+    [InlineData("", "'email':null", "no text in the claim email")]
+    [InlineData("", "'email':'a\\nb'", "cannot be the name")]
+    [InlineData("", "'email_verified':false", "not verified")]
+    [InlineData("", "'email_verified':'false'", "not verified")]
+    [InlineData("users=*@example.com", "'email':'ann@notexample.com'", "may not log in")]
+    [InlineData("users=ann@example.com", "'email':'joann@example.com'", "may not log in")]
+    public void A_wrong_token_is_refused_with_its_reason(string setting, string claims, string reason)
+    {
+        Start(setting);
+        Assert.Contains(reason, LogIn(Issue(claims)));
+    }
+
+    [Theory]
+    [InlineData(null, "cannot be read")]
+    [InlineData("[]", "not the discovery document")]
+    [InlineData("""{"issuer":"https://login.test/"}""", "Set exactly that")]
+    [InlineData("""{"issuer":"https://login.test","jwks_uri":"http://keys.test/"}""", "no jwks_uri with https")]
+    public void A_broker_starts_without_its_provider_and_gets_the_keys_later(string? document, string warning)
+    {
+        _provider.Document = document;
+        Start("");
+        _scheduler.RunFor(60_000);
+        Assert.Contains(warning, Assert.Single(_log.Lines));
+        Assert.Contains("is not among those", LogIn(Issue("")));
+
+        _provider.Document = GoodDocument;
+        _scheduler.RunFor(10_000);
+        Assert.Equal("User:oidc/ann@example.com", LogIn(Issue("")));
+    }
+
+    [Fact]
+    public void A_listener_with_its_own_OAuth_accepts_both_kinds_of_tokens()
+    {
+        OAuthMechanism own = new OAuthListeners(_log).Create(
+            _keys.Configure("jwks.endpoint.url=https://keys.test/", "expected.issuer=us", "expected.audience=kafka"));
+        _enabled.Add(new EnabledMechanism(own, 0));
+        Start("");
+        Assert.Equal("User:alice", LogIn(FakeProvider.Issue()));
+        Assert.Equal("User:oidc/ann@example.com", LogIn(Issue("")));
+        Assert.Contains("no ID token of the console either", LogIn(Issue("'aud':'kafka'")));
+    }
+
+    [Theory]
+    [InlineData("issuer=")]
+    [InlineData("issuer=http://login.test")]
+    [InlineData("client.id=")]
+    [InlineData("users=*example.com")]
+    public void A_wrong_setting_is_named(string setting) =>
+        Assert.Equal($"sluice.console.oidc.{setting.Split('=')[0]}", Assert.Throws<FormatException>(() => Start(setting)).Message);
+
+    private static string Issue(string changes)
+    {
+        string[] usual = ["'iss':'https://login.test'", "'aud':'console'", "'email':'ann@example.com'"];
+        IEnumerable<string> kept = usual.Where(claim => !changes.Contains(claim.Split(':')[0], StringComparison.Ordinal));
+        return FakeProvider.Issue(claims: string.Join(',', kept.Append(changes)).TrimEnd(','));
+    }
+
+    private void Start(string setting)
+    {
+        string[] settings = ["issuer=https://login.test", "client.id=console", setting];
+        var config = _keys.Configure([.. settings.Select(line => $"sluice.console.oidc.{line}")]) with { Providers = _provider };
+        var listeners = new OAuthListeners(_log);
+        listeners.AddIdTokens(_enabled, OidcSettings.Read(config.Find, (name, _) => throw new FormatException(name))!, config, 0);
+        listeners.Start(name => _scheduler.Create(new LaneSettings(name), PassiveLaneOwner.Instance, null, static (_, e) => throw e));
+        _scheduler.RunFor(1);
+    }
+
+    /// <summary>Returns the user, or why the token is refused.</summary>
+    private string? LogIn(string token)
+    {
+        using ISaslServer server = Assert.Single(_enabled).Mechanism.AcceptLogin();
+        server.Evaluate(BearerMessage.Format(token, []));
+        return server.Identity?.Principal.ToString() ?? Assert.Throws<SaslException>(() => server.Evaluate([1])).Detail;
+    }
+
+    private sealed class DiscoverableProvider(FakeProvider keys) : IProviderNetwork
+    {
+        public string? Document { get; set; } = GoodDocument;
+
+        public (int Status, byte[] Body) Send(ProviderRequest request) => request.Url.AbsolutePath == "/.well-known/openid-configuration"
+            ? (200, Encoding.UTF8.GetBytes(Document ?? throw new IOException("It is down.")))
+            : keys.Send(request);
+
+        public void Pause(int durationMs) => keys.Pause(durationMs);
+    }
+}
