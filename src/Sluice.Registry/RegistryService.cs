@@ -151,6 +151,8 @@ public sealed class RegistryService : IAsyncDisposable
         if (trial.Records.Count == 0) return response;
         if (job.Target.Path is ["mode", ..] && !_options.MayChangeModes) throw Refusals.NotPermitted("Mode changes are not allowed");
 
+        // A user who was deleted must not go on changing schemas with a remembered verdict.
+        await _logins.FindAsync(job.Request, LoginCache.RefusalTime);
         var permit = new ChangePermit(job.User, job.Request.Method, job.Target, _options.Topic);
         await permit.ObtainAsync(state, trial, deadline);
         response = await WriteAsync(job, permit, deadline);

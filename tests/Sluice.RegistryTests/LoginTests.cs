@@ -28,4 +28,19 @@ public sealed class LoginTests
         Assert.Equal([.. Enumerable.Repeat("401", 10), "429"], guesses);
         Assert.Equal("2", await node.As("admin:admin").RegisterAsync("B"));
     }
+
+    [Fact]
+    public async Task A_deleted_user_changes_nothing_with_a_login_that_the_registry_remembers()
+    {
+        const SaslMechanism scram = SaslMechanism.ScramSha256;
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.User("carol", "c").SaslMechanisms = [scram]);
+        await using KafkaClient admin = cluster.CreateClient();
+        await using var node = new RegistryNode(cluster, hasUsers: true, mechanism: scram);
+        Assert.Equal("1", await node.As("carol:c").RegisterAsync("A"));
+
+        await admin.Admin.DeleteScramCredentialAsync("carol", scram);
+        await Task.Delay(TimeSpan.FromSeconds(1.1), TestContext.Current.CancellationToken); // A verdict counts for one second.
+
+        Assert.Equal("401", await node.RegisterAsync("B"));
+    }
 }

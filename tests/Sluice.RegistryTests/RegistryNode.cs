@@ -8,13 +8,15 @@ using Sluice.Testing;
 namespace Sluice.RegistryTests;
 
 /// <summary>A registry whose requests meet the faults of its cluster, and never time out.</summary>
-internal sealed class RegistryNode(TestCluster cluster, string name = "registry", bool hasUsers = false, ILogger? log = null)
+internal sealed class RegistryNode(
+    TestCluster cluster, string name = "registry", bool hasUsers = false, ILogger? log = null,
+    SaslMechanism mechanism = SaslMechanism.Plain)
     : IAsyncDisposable
 {
     private readonly RegistryService _service = new(new RegistryOptions
     {
         Connect = () => cluster.CreateClient(config => (config.ClientId, config.RequestTimeoutMs) = (name, 600_000)),
-        Users = hasUsers ? new ClusterUsers(cluster.CreateClientConfig(), [SaslMechanism.Plain], cluster.CreateClientOptions()) : null,
+        Users = hasUsers ? new ClusterUsers(cluster.CreateClientConfig(), [mechanism], cluster.CreateClientOptions()) : null,
         TokenUsers = hasUsers ? new ClusterUsers(cluster.CreateClientConfig(), [], cluster.CreateClientOptions()) : null,
         Log = log ?? NullLogger.Instance,
         IsLocal = true,

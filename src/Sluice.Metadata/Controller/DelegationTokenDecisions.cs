@@ -21,6 +21,8 @@ public sealed class DelegationTokenDecisions
 
     internal DelegationTokenDecisions(Controller controller) => _controller = controller;
 
+    internal DeletedUsers DeletedUsers { get; } = new();
+
     private ControllerView View => _controller.View;
 
     private SecurityImage Security => View.Image.Security;
@@ -48,6 +50,8 @@ public sealed class DelegationTokenDecisions
     {
         KafkaPrincipal owner = OwnerOf(request, requester);
         if (Availability != ErrorCode.None) return new([], BeginResponse(owner, requester, Availability));
+        if (DeletedUsers.WasJustDeleted(Security, requester, nowMs))
+            return new([], BeginResponse(owner, requester, ErrorCode.DelegationTokenRequestNotAllowed));
         long maxMs = Add(nowMs, Limit(request.MaxLifetimeMs, "delegation.token.max.lifetime.ms"));
         var token = new DelegationTokenImage(
             owner.ToString(), requester.ToString(), [.. request.Renewers.Select(static one => $"{one.PrincipalType}:{one.PrincipalName}")],

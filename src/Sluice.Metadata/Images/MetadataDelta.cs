@@ -21,6 +21,7 @@ public sealed class MetadataDelta
     private long _settingBytes;
     private readonly SortedSet<ConfigResource> _changedConfigs = [];
     private readonly SortedSet<QuotaEntity> _changedQuotas = [];
+    private readonly List<string> _revoked = [];
 
     public MetadataDelta(MetadataImage before) : this(before, before, new TopicsDelta(before.Topics))
     {
@@ -51,6 +52,9 @@ public sealed class MetadataDelta
     /// <summary>Entities whose quotas may have changed, in order.</summary>
     public IReadOnlyCollection<QuotaEntity> ChangedQuotas => _changedQuotas;
 
+    /// <summary>The users and token ids that <see cref="RevokedCredentials"/> names, also those that were created again since.</summary>
+    internal IReadOnlyList<string> Revoked => _revoked;
+
     public bool FeaturesChanged => !ReferenceEquals(_features, Before.Features);
 
     /// <summary>True if no record changed anything.</summary>
@@ -67,6 +71,7 @@ public sealed class MetadataDelta
             if (!before.Configs.Of(resource).SequenceEqual(after.Configs.Of(resource))) delta._changedConfigs.Add(resource);
         if (!ReferenceEquals(before.ClientQuotas, after.ClientQuotas))
             delta._changedQuotas.UnionWith(before.ClientQuotas.Keys.Concat(after.ClientQuotas.Keys));
+        delta._revoked.AddRange(RevokedCredentials.Between(before.Security, after.Security));
         return delta;
     }
 
@@ -104,6 +109,7 @@ public sealed class MetadataDelta
             case NoOpRecord or BeginTransactionRecord or EndTransactionRecord or AbortTransactionRecord: break;
             default:
                 if (ReplayCluster(record)) break;
+                if (RevokedCredentials.Find(_security, record) is { } revoked) _revoked.Add(revoked);
                 _security = SecurityRecords.Replay(_security, record)
                     ?? throw new MetadataFaultException($"{record.GetType().Name} is no metadata record");
                 break;

@@ -31,6 +31,7 @@ internal static class CloseTexts
         [CloseReason.TooManyFromAddress] = "the address has as many connections as max.connections.per.ip or its override allows",
         [CloseReason.TooManyPerSecond] = "the address opens more connections than its quota connection_creation_rate allows",
         [CloseReason.Replaced] = "other brokers may have taken over from this one, and the client should ask them",
+        [CloseReason.Revoked] = "its user was deleted, or its delegation token was ended early",
         [CloseReason.SessionExpired] = "the client did not log in again before its token or connections.max.reauth.ms was over",
     };
 

@@ -80,6 +80,9 @@ internal enum CloseReason
     /// <summary>A request came after the end of the SASL session.</summary>
     SessionExpired,
 
+    /// <summary>The SCRAM credential or the delegation token of the login was revoked.</summary>
+    Revoked,
+
     /// <summary>Other brokers may lead in place of this one, so the client must go to them.</summary>
     Replaced,
 

@@ -1,6 +1,7 @@
 using Sluice.Cli.Commands.Contexts;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Security.Sasl;
 
 namespace Sluice.Cli.Commands.Framework;
 
@@ -98,6 +99,16 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
 
     /// <summary>Returns the address, and where it comes from.</summary>
     public string Describe() => Origin is null ? Address : $"{Address} ({Origin})";
+
+    /// <summary>Returns the name with which a connected client has logged in, or null if it has used no password.</summary>
+    public string? FindUser()
+    {
+        if (Find("security.protocol") is not ("SASL_PLAINTEXT" or "SASL_SSL") || Provider is not null) return null;
+        if (Properties.Values.TryGetValue("sasl.username", out string? user)) return user;
+        return Properties.Values.TryGetValue(JaasEntry.Setting, out string? entry)
+            ? JaasEntry.Parse(entry).Options.GetValueOrDefault("username")
+            : null;
+    }
 
     /// <summary>What a context says about logging in to its registry doesn't hold for another one.</summary>
     private static void AddContext(ClientProperties flags, IReadOnlyDictionary<string, string> context)

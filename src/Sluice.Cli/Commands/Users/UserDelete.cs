@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
+using Sluice.Metadata.Images;
 
 namespace Sluice.Cli.Commands.Users;
 
@@ -24,10 +26,32 @@ internal sealed class UserDelete : FriendlyCommand
         await using KafkaClient client = await run.ConnectAsync();
         IReadOnlyList<ScramCredential> stored = await client.Admin.ListScramCredentialsAsync(user);
         if (stored.Count == 0) throw UserCommands.NotFound(user);
-        if (run.IsDryRun) return run.Finish($"Would delete the user \"{user}\".");
-        run.Confirm($"This deletes the user \"{user}\". Applications can't log in with its password any more.");
-        foreach (ScramCredential one in stored) await client.Admin.DeleteScramCredentialAsync(user, one.Mechanism);
-        return run.Finish(
-            $"Deleted the user \"{user}\". Its connections, delegation tokens and ACLs stay; 'sluice acl revoke' removes the ACLs.");
+        string effect = await DescribeEffectAsync(run, client.Admin);
+        if (run.IsDryRun) return run.Finish($"Would delete the user \"{user}\". {effect}");
+        run.Confirm($"This deletes the user \"{user}\". Applications can't log in with its password any more. {effect}");
+        bool isSelf = run.Cluster!.FindUser() == user;
+        foreach (ScramCredential credential in stored)
+        {
+            try
+            {
+                await client.Admin.DeleteScramCredentialAsync(user, credential.Mechanism);
+            }
+            catch (KafkaException e) when (isSelf && credential == stored[^1] && e.Error.Code == ErrorCode.SaslAuthenticationFailed)
+            {
+                // Users who delete themselves may lose their connection before the response, and are refused from then on.
+            }
+        }
+        return run.Finish($"Deleted the user \"{user}\". {effect}\nIts ACLs stay; 'sluice acl revoke' removes them.");
+    }
+
+    private static async Task<string> DescribeEffectAsync(CommandRun run, IAdminClient admin)
+    {
+        const string setting = RevokedCredentials.Setting;
+        var brokers = await run.TryReadAsync("the brokers' settings", async limit => await admin.DescribeConfigsAsync(
+            from broker in (await admin.DescribeClusterAsync(limit)).Brokers where !broker.IsFenced select ConfigTarget.Broker(broker.Id),
+            limit));
+        return brokers is [_, ..] && brokers.All(static broker => broker.Value?.GetValueOrDefault(setting)?.Value == "true")
+            ? "Its connections and delegation tokens end."
+            : $"Its connections and delegation tokens stay, unless the nodes run Sluice with {setting}=true.";
     }
 }

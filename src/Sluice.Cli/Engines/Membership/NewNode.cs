@@ -43,6 +43,7 @@ internal sealed record NewNode(int Id, NodePlace Place)
             ["share.coordinator.state.topic.min.isr"] = inSync,
             [GrowingCluster.Setting] = nodes < 3 ? "true" : "false",
             ["sluice.balance.enable"] = "true",
+            ["sluice.sasl.revocation.enable"] = "true",
             ["sluice.quorum.founding.needs.all"] = "true",
             [VoterRule.Setting] = "true",
 

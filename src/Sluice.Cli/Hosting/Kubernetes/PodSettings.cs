@@ -123,6 +123,7 @@ internal sealed class PodSettings(ChartRelease release, IReadOnlyDictionary<stri
         yield return ("sasl.mechanism.inter.broker.protocol", "PLAIN");
         yield return ("sasl.mechanism.controller.protocol", "PLAIN");
         yield return ("sasl.enabled.mechanisms", "PLAIN");
+        yield return ("sluice.sasl.revocation.enable", "true");
         foreach (string listener in listeners.Union(["CONTROLLER"]))
         {
             string prefix = $"listener.name.{listener.ToLowerInvariant()}";

@@ -33,7 +33,10 @@ public interface ISecurityAdmin
         string user, SaslMechanism mechanism, string password, int iterations = ScramCredential.MinIterations,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes the password of a user for one mechanism. The user's connections, ACLs and tokens stay.</summary>
+    /// <summary>
+    /// Deletes the password of a user for one mechanism. The user's ACLs stay. Its connections and tokens end with its last password if the
+    /// nodes have <c>sluice.sasl.revocation.enable</c>.
+    /// </summary>
     Task DeleteScramCredentialAsync(string user, SaslMechanism mechanism, CancellationToken cancellationToken = default);
 
     /// <summary>Creates a token. If a response was lost, there may be a second one, which expires unused.</summary>

@@ -15,8 +15,12 @@ internal sealed class AlterUserScramCredentialsHandler(MetadataDriver driver)
     public override ApiKey Key => ApiKey.AlterUserScramCredentials;
 
     protected override ControllerResult<AlterUserScramCredentialsResponse> Decide(
-        ControllerTurn turn, AlterUserScramCredentialsRequest request, short version) =>
-        ScramChanges.Decide(turn.Controller.View, request, static (code, salted) => ScramAlgorithm.Find(code)!.DeriveKeys(salted));
+        ControllerTurn turn, AlterUserScramCredentialsRequest request, short version)
+    {
+        ControllerView view = turn.Controller.View;
+        var result = ScramChanges.Decide(view, request, static (code, salted) => ScramAlgorithm.Find(code)!.DeriveKeys(salted));
+        return result with { Records = turn.Controller.Tokens.DeletedUsers.AddTokenRemovals(view, result.Records, turn.NowMs) };
+    }
 
     protected override AlterUserScramCredentialsResponse Refuse(AlterUserScramCredentialsRequest request, ErrorCode error) =>
         ScramChanges.Refuse(request, error);

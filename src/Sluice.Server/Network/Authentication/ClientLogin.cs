@@ -29,6 +29,7 @@ internal sealed class ClientLogin : IDisposable
     private ActionTimer? _deadline;
     private ActionTimer? _delay;
     private LoginWork? _work;
+    private RevocationWatch.Entry? _watched;
     private LoginLanes _lanes;                // Those that got the latest work.
     private long _keptBytes;                  // What TLS and the mechanism may have kept of the client's messages.
     private int _steps;
@@ -77,7 +78,11 @@ internal sealed class ClientLogin : IDisposable
     }
 
     /// <summary>Follows a connection that has moved to another loop. The login must be complete.</summary>
-    public void OnMoved(ClientConnection connection) => _connection = connection;
+    public void OnMoved(ClientConnection connection)
+    {
+        _connection = connection;
+        if (_watched is not null) _logins.Revocations.OnMoved(_watched, connection);
+    }
 
     public void ContinueHandshake()
     {
@@ -141,6 +146,7 @@ internal sealed class ClientLogin : IDisposable
     public void Dispose()
     {
         EndPending();
+        Watch(name: null);
         if (_delay is not null) Lane.Disarm(_delay);
         _lanes.Cancel(_work, _sasl);
     }
@@ -184,6 +190,7 @@ internal sealed class ClientLogin : IDisposable
 
     private void Evaluate()
     {
+        Watch(_sasl!.ClaimedScramName);
         SaslDecision step = default;
         Compute(lane =>
         {
@@ -191,6 +198,14 @@ internal sealed class ClientLogin : IDisposable
             step = _sasl!.Evaluate(lane.Now, lane.NowMs);
             if (step.Action == SaslAction.Refuse) _logins.Backoff.OnFailed(_connection.ClientAddress, _sasl.ClaimedUser, lane.Now);
         }, () => CarryOut(step));
+    }
+
+    /// <summary>A client may use another credential when it logs in again, such as a new token.</summary>
+    private void Watch(string? name)
+    {
+        if (name == _watched?.Name) return;
+        if (_watched is not null) _logins.Revocations.Remove(_watched);
+        _watched = name is null ? null : _logins.Revocations.Add(name, _connection);
     }
 
     private void OnLoggedIn()

@@ -16,6 +16,8 @@ internal sealed record LoginServices(LoginLanes Lanes, PendingLogins Pending)
 
     public required LoginLanes LargeChainLanes { get; init; }
 
+    public required RevocationWatch Revocations { get; init; }
+
     public LoginBackoff Backoff { get; } = new();
 
     /// <summary>

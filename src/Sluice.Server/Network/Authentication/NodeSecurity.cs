@@ -25,6 +25,7 @@ internal sealed class NodeSecurity
     private readonly string _clusterId;
     private readonly BrokerConfigLayers _layers;
     private readonly OAuthListeners _oauth;
+    private readonly RevocationWatch _revocations;
     private readonly Dictionary<string, ListenerSecurity> _listeners = [];
     private readonly Dictionary<string, ListenerTls> _tls = [];
     private readonly List<(string Name, LoginLanes Owner)> _wantedLanes = [];
@@ -41,6 +42,7 @@ internal sealed class NodeSecurity
         (_settings, _seams, _clusterId) = (settings, seams, clusterId);
         _layers = new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, settings.Properties.ToDictionary());
         _oauth = new OAuthListeners(seams.Loggers.Network);
+        _revocations = new RevocationWatch(_layers);
         ListenerSettings listeners = settings.Listeners;
         string? toControllers = listeners.ControllerNames is [string first, ..] ? first : null;
         string? toBrokers = settings.Roles.HasFlag(ProcessRoles.Broker) ? listeners.InterBrokerName : null;
@@ -85,6 +87,7 @@ internal sealed class NodeSecurity
         _fault = fault;
         CreateWantedLanes();
         _oauth.Start(name => CreateLane(name, PassiveLaneOwner.Instance));
+        metadata.AddPublisher(_revocations);
         if (Certificates is null) return;
         Certificates.Start(CreateLane("certificates", PassiveLaneOwner.Instance), _layers.Long(OwnSettings.TlsReloadIntervalMs));
         metadata.AddPublisher(Certificates);
@@ -241,6 +244,7 @@ internal sealed class NodeSecurity
         {
             NewAddressLanes = PlanLanes($"{name}-new", lanes),
             LargeChainLanes = PlanLanes($"{name}-large", count: 1),
+            Revocations = _revocations,
             TimeoutMs = _layers.Long(OwnSettings.LoginTimeoutMs),
             FailureDelayMs = _layers.Int("connection.failed.authentication.delay.ms"),
         };

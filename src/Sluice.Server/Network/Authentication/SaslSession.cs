@@ -42,6 +42,9 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
     /// <summary>Whose password the client tries in its latest login, or null. That user may not exist.</summary>
     public string? ClaimedUser { get; private set; }
 
+    /// <summary>The <see cref="ClaimedUser"/> if the mechanism is SCRAM. It may be the id of a delegation token.</summary>
+    public string? ClaimedScramName => _chosen?.Mechanism is ScramMechanism ? ClaimedUser : null;
+
     /// <summary>True if a login is complete and no other has begun.</summary>
     public bool IsOpen => _stage == Stage.Open;
 

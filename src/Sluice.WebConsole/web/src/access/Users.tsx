@@ -55,7 +55,7 @@ export function Users() {
           onSubmit={remove}
           onClose={() => setDeleting(undefined)}
         >
-          <p>The user can't log in any more. Open connections, ACLs and delegation tokens stay.</p>
+          <p>The user can't log in any more. ACLs stay. Connections and tokens end if sluice.sasl.revocation.enable is on.</p>
         </FormDialog>
       )}
     </>
