@@ -41,7 +41,7 @@ public sealed record AclVerdict(bool IsAllowed, string Reason, Acl[] Deciding, b
             DependsOnHost: ofUser.Except(applying).Any(acl => AclNames.HostIncludes(asked.Host, acl.Host)));
     }
 
-    private static bool Covers(Acl acl, Acl asked)
+    internal static bool Covers(Acl acl, Acl asked)
     {
         AclGrants grants = AclGrants.Of(new AclImage(
             (sbyte)acl.ResourceType, acl.ResourceName, (sbyte)acl.PatternType, acl.Principal, acl.Host, (sbyte)acl.Operation,

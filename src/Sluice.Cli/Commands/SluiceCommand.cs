@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Sluice.Cli.Commands.Acls;
+using Sluice.Cli.Commands.Applying;
 using Sluice.Cli.Commands.Backups;
 using Sluice.Cli.Commands.Bench;
 using Sluice.Cli.Commands.Capacity;
@@ -40,6 +41,7 @@ internal static class SluiceCommand
         ("dlt", static _ => DltCommands.Create()),
         ("schema", static _ => SchemaCommand.CreateGroup()),
         ("config", static _ => ConfigCommands.Create()),
+        ("apply", static _ => new ApplyCommand()),
         ("cluster", static _ => ClusterCommands.Create()),
         ("console", static _ => new ConsoleCommand()),
         ("registry", static _ => new RegistryCommand()),

@@ -15,6 +15,9 @@ internal static class ExitCode
     /// <summary>Some items have succeeded, and others have failed.</summary>
     public const int PartlyDone = 6;
 
+    /// <summary><c>sluice apply --check</c> has found changes.</summary>
+    public const int Differs = 7;
+
     /// <summary>Added to the number of the signal that ended the process, as shells do.</summary>
     public const int Signalled = 128;
 }

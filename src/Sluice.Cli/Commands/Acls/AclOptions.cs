@@ -91,7 +91,7 @@ internal sealed class AclOptions
 
     private static string List(AclOperation[] operations) => string.Join(", ", operations.Select(AclText.Word));
 
-    private static string ToPrincipal(string user) => user.StartsWith("User:", StringComparison.Ordinal) ? user : $"User:{user}";
+    public static string ToPrincipal(string user) => user.StartsWith("User:", StringComparison.Ordinal) ? user : $"User:{user}";
 
     private static AclOperation ToOperation(string word) =>
         Array.FindIndex(Known, one => AclText.Word(one).Equals(word, StringComparison.OrdinalIgnoreCase)) is >= 0 and int found

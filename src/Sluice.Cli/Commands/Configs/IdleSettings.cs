@@ -59,7 +59,7 @@ internal static class IdleSettings
     private static bool IsOfCompaction(string name) =>
         name is "min.compaction.lag.ms" or "max.compaction.lag.ms" or "delete.retention.ms" or "min.cleanable.dirty.ratio";
 
-    private static string? FindDoubt(string name, long number, Func<string, string?> find, int replicas) => name switch
+    public static string? FindDoubt(string name, long number, Func<string, string?> find, int replicas) => name switch
     {
         "retention.ms" or "retention.bytes" when number >= 0 && Lacks(find, "delete") =>
             "deletes nothing while cleanup.policy lacks delete. Set cleanup.policy=compact,delete to have both.",

@@ -1,0 +1,179 @@
+using Sluice.Cli.Commands.Applying.Files;
+using Sluice.Cli.Commands.Applying.Planning;
+using Sluice.Cli.Commands.Configs;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
+using Sluice.Cli.Commands.Topics;
+using Sluice.Inspection;
+
+namespace Sluice.Cli.Commands.Applying;
+
+/// <summary>Asks the cluster whether all changes of a plan can be made, and adds to the plan what it learns. It changes nothing.</summary>
+/// <param name="run">The command.</param>
+/// <param name="admin">The cluster.</param>
+/// <param name="plan">The plan.</param>
+/// <param name="onlyPlans">True if the plan is only shown, so that a user who may only read gets one too.</param>
+internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan plan, bool onlyPlans)
+{
+    public async Task RunAsync()
+    {
+        foreach (AdminResult<Change[]> result in await new ChangeRequests(admin, validateOnly: true).SendAsync(plan.Changes))
+        {
+            if (result.Error is { } error) AddRefusal(result.Item, error);
+            else WarnOfIdleSettings(result.Item);
+        }
+        await CheckPermissionsAsync();
+        await CheckSchemaTopicsAsync();
+        await CheckReplicasAsync();
+        if (plan.Changes.OfType<Change.CreateAcl>().FirstOrDefault(static change => AclRangeSupport.IsNeededBy(change.Acl)) is { } ranged
+            && await AclRangeSupport.FindProblemAsync(admin, [ranged.Acl]) is { } problem)
+            plan.Refuse(ranged.Line, problem);
+        await DropRisksOfEmptyTopicsAsync();
+
+        ConfigChange[] ofCluster =
+            [.. from one in plan.Changes.OfType<Change.SetSetting>() where one.Target == ConfigTarget.AllBrokers select one.Setting];
+        if (ofCluster.Length > 0) await IdleSettings.WarnOfOwnValuesAsync(run, admin, ofCluster);
+    }
+
+    private static ClusterFile.Setting[] ListSettings(Change[] changes) => changes is [Change.CreateTopic created]
+        ? [.. created.Topic.Settings]
+        : [.. from one in changes.OfType<Change.SetSetting>() where one.After is not null select ToSetting(one)];
+
+    private static ClusterFile.Setting ToSetting(Change.SetSetting change) => new(change.Line, change.Setting.Name, change.After!);
+
+    /// <summary>The cluster refuses a topic as a whole. The line is that of the setting or the count which the refusal is about.</summary>
+    private void AddRefusal(Change[] changes, Error error)
+    {
+        ConfigTarget target = changes[0] is Change.SetSetting first ? first.Target : ConfigTarget.Topic(changes[0].Name);
+        ClusterFile.Setting[] settings = ListSettings(changes);
+        FileProblem[] faults =
+        [
+            .. from setting in settings
+               let fault = SettingPlanner.FindFault(target, setting.Name, setting.Value)
+               where fault is not null
+               select new FileProblem(setting.Line, fault),
+        ];
+        plan.Problems.AddRange(faults);
+        if (error.IsAuthorizationFailure) AddDenial(changes[0], error.Reason);
+        if (error.IsAuthorizationFailure || faults.Length > 0) return;
+
+        int? line = (changes[0], error.Code) switch
+        {
+            (Change.CreateTopic created, ErrorCode.InvalidReplicationFactor) => created.Topic.Replicas?.Line,
+            (Change.CreateTopic created, ErrorCode.InvalidPartitions) => created.Topic.Partitions?.Line,
+            _ => settings.Where(one => error.Reason.Contains(one.Name, StringComparison.Ordinal)).MaxBy(one => one.Name.Length)?.Line,
+        };
+        int code = Failures.Explain(error).Code;
+        plan.Problems.Add(new FileProblem(line ?? changes[0].Line, error.Reason, code == ExitCode.Failed ? ExitCode.Usage : code));
+    }
+
+    private void AddDenial(Change change, string reason)
+    {
+        if (onlyPlans) plan.Warnings.Add("You may not make all of these changes, so the cluster has not validated them all.");
+        else plan.Problems.Add(new FileProblem(change.Line, reason, ExitCode.NotAuthorized));
+    }
+
+    private void WarnOfIdleSettings(Change[] changes)
+    {
+        ClusterFile.Setting[] settings = ListSettings(changes);
+        int replicas = (changes[0] as Change.CreateTopic)?.Topic.Replicas?.Value ?? int.MaxValue;
+        foreach (ClusterFile.Setting setting in settings)
+        {
+            long number = long.TryParse(setting.Value, out long parsed) ? parsed : -1;
+            if (IdleSettings.FindDoubt(setting.Name, number, FindValue, replicas) is { } doubt)
+                plan.Warnings.Add($"Line {setting.Line}: {setting.Name} {doubt}");
+        }
+
+        string? FindValue(string name) => Array.Find(settings, setting => setting.Name == name)?.Value;
+    }
+
+    /// <summary>Covers the changes that have no validate-only request.</summary>
+    private async Task CheckPermissionsAsync()
+    {
+        Change? ofCluster = plan.Changes.Find(static change => change is Change.CreateAcl or Change.DeleteAcl or Change.SetReplicas);
+        if (ofCluster is not null && !(await admin.ListAuthorizedClusterOperationsAsync()).Contains(AclOperation.Alter))
+            AddDenial(ofCluster, "To change ACLs or replicas, you need alter on the cluster.");
+
+        Dictionary<string, Change.DeleteTopic> deletions = plan.Changes.OfType<Change.DeleteTopic>().ToDictionary(static one => one.Name);
+        if (deletions.Count == 0) return;
+
+        // Whoever has all operations on the cluster may delete any topic, which a topic's own operations don't show.
+        if (AclOperations.Of(AclResourceType.Cluster).Except(await admin.ListAuthorizedClusterOperationsAsync()).Count() == 1) return;
+        foreach (TopicDescription topic in await admin.FindTopicsAsync(deletions.Keys))
+        {
+            if (topic.AuthorizedOperations?.Contains(AclOperation.Delete) == false)
+                AddDenial(deletions[topic.Name], $"You may not delete the topic \"{topic.Name}\". List it, or name it in ignore-topics.");
+        }
+    }
+
+    private async Task CheckSchemaTopicsAsync()
+    {
+        ILookup<string, Change> dangerous = plan.Changes.Where(static change => change switch
+        {
+            Change.SetSetting { Target.Type: ConfigTargetType.Topic } setting => TopicRoles.EndangersSchemas(setting.Setting),
+            _ => change is Change.DeleteTopic or Change.AddPartitions,
+        }).ToLookup(static change => change.Name);
+        if (dangerous.Count == 0) return;
+        TopicDescription[] topics = await admin.FindTopicsAsync(dangerous.Select(static topic => topic.Key));
+        if (await TopicRoles.FindSchemaTopicAsync(admin, topics) is not { } name) return;
+        foreach (Change change in dangerous[name])
+        {
+            plan.Refuse(change.Line, change switch
+            {
+                Change.AddPartitions => TopicRoles.DescribeGrowth(name),
+                Change.DeleteTopic => $"{TopicRoles.DescribeLoss(name)} List it, or name it in ignore-topics.",
+                _ => $"With this change of {change.Property}, schemas could be lost. {TopicRoles.DescribeLoss(name)}",
+            });
+        }
+    }
+
+    private async Task CheckReplicasAsync()
+    {
+        Change.SetReplicas[] changes = [.. plan.Changes.OfType<Change.SetReplicas>()];
+        if (changes.Length == 0 || await FindObstacleAsync(changes) is not { } obstacle) return;
+
+        // Each trial reads the whole cluster, so the line is found by halving.
+        while (changes.Length > 1)
+        {
+            int half = changes.Length / 2;
+            changes = await FindObstacleAsync(changes[..half]) is null ? changes[half..] : changes[..half];
+        }
+        plan.Refuse(changes[0].Line, await FindObstacleAsync(changes) ?? obstacle);
+    }
+
+    private async Task<string?> FindObstacleAsync(Change.SetReplicas[] changes)
+    {
+        try
+        {
+            plan.Warnings.AddRange((await new PlanExecution(run, admin, plan).PlanMovesAsync(changes)).Plan.Warnings);
+            return null;
+        }
+        catch (CommandFailedException obstacle)
+        {
+            return obstacle.Message.Replace("Nothing was changed.\n", "", StringComparison.Ordinal);
+        }
+        catch (KafkaException e) when (e.Error.IsAuthorizationFailure)
+        {
+            AddDenial(changes[0], e.Error.Reason);
+            return null;
+        }
+    }
+
+    /// <summary>As with <c>sluice config set</c>, a shorter retention needs no consent if the topic has no records.</summary>
+    private async Task DropRisksOfEmptyTopicsAsync()
+    {
+        string[] names = [.. plan.Changes.Where(ShortensRetention).Select(static change => change.Name).Distinct()];
+        if (names.Length == 0 || run.IsConfirmed) return;
+        TopicDescription[] topics = await admin.FindTopicsAsync(names);
+        TopicContents contents = await TopicContents.ReadAsync(run, admin, topics);
+        HashSet<string> empty = [.. from topic in topics where contents.CountRecords(topic) == 0 select topic.Name];
+        for (int i = 0; i < plan.Changes.Count; i++)
+        {
+            Change change = plan.Changes[i];
+            if (ShortensRetention(change) && empty.Contains(change.Name)) plan.Changes[i] = change with { Risk = null };
+        }
+
+        static bool ShortensRetention(Change change) =>
+            change is Change.SetSetting { Target.Type: ConfigTargetType.Topic, After: not null, Risk: not null };
+    }
+}

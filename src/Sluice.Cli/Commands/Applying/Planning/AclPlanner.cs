@@ -1,0 +1,85 @@
+using Sluice.Cli.Commands.Acls;
+using Sluice.Cli.Commands.Applying.Files;
+using Sluice.Inspection;
+using Sluice.Metadata.Acls;
+
+namespace Sluice.Cli.Commands.Applying.Planning;
+
+/// <summary>Plans the ACLs. No request only validates them, so the checks are here. An ACL that exists is never refused.</summary>
+internal static class AclPlanner
+{
+    /// <summary>Even in UTF-8, a name of this length fits into a string of the protocol.</summary>
+    private const int MaxNameLength = short.MaxValue / 3;
+
+    public static void Add(Plan plan, IReadOnlyList<ClusterFile.Rule> rules, PresentState state)
+    {
+        IReadOnlyList<Acl> present = state.Acls!;
+        HashSet<Acl> existing = [.. present], wanted = [];
+        foreach ((int line, Acl written) in rules)
+        {
+            Acl acl = existing.Contains(written) ? written : written with { Host = AclNames.FindHost(written.Host) ?? written.Host };
+            if (!wanted.Add(acl) || existing.Contains(acl)) continue;
+            string? risk = acl.Permission == AclPermissionType.Deny ? $"This takes permissions from {acl.Principal} at once." : null;
+            if (FindProblem(written) is { } problem) plan.Refuse(line, problem);
+            else plan.Changes.Add(new Change.CreateAcl(acl) { Line = line, Risk = risk });
+        }
+
+        foreach (Acl acl in present.Except(wanted))
+            plan.AddDeletion(Sections.Acls, new Change.DeleteAcl(acl) { Risk = $"This deletes ACLs of {acl.Principal}." });
+
+        if (FindLockout(state, plan.Prunes(Sections.Acls) ? wanted : wanted.Union(present)) is not { } lockout) return;
+        int last = plan.Changes.FindLastIndex(static change => change
+            is Change.CreateAcl { Acl.ResourceType: AclResourceType.Cluster }
+            or Change.DeleteAcl { Acl.ResourceType: AclResourceType.Cluster });
+        if (last >= 0) plan.Changes[last] = plan.Changes[last] with { Risk = $"{plan.Changes[last].Risk} {lockout}".TrimStart() };
+    }
+
+    /// <summary>With <c>allow.everyone.if.no.acl.found</c>, even a grant locks the others out, if it is the cluster's first ACL.</summary>
+    private static string? FindLockout(PresentState state, IEnumerable<Acl> after)
+    {
+        (IReadOnlyList<Acl> before, string? caller) = (state.Acls!, state.Caller);
+        bool wasAllowed = MayAlterAcls(before, caller) || (state.MayAllowEveryone && !before.Any(IsOfCluster));
+        if (!wasAllowed || MayAlterAcls(after, caller)) return null;
+        return caller is null
+            ? "Afterwards, only super users and those with alter on the cluster can change ACLs."
+            : $"Afterwards, you ({caller}) can't change ACLs any more, unless you are a super user.";
+    }
+
+    private static bool IsOfCluster(Acl acl) => acl.ResourceType == AclResourceType.Cluster;
+
+    private static bool MayAlterAcls(IEnumerable<Acl> acls, string? caller)
+    {
+        var asked = new Acl(caller ?? "User:*", AclOperation.Alter, AclResourceType.Cluster, Acl.ClusterName);
+        Acl[] deciding = [.. acls.Where(acl => IsOfCluster(acl) && AclVerdict.Covers(acl, asked))];
+        return deciding.Length > 0 && deciding.All(static acl => acl.Permission == AclPermissionType.Allow);
+    }
+
+    private static string? FindProblem(Acl acl)
+    {
+        if (Math.Max(acl.Principal.Length, acl.ResourceName.Length) > MaxNameLength) return $"A name has over {MaxNameLength} characters.";
+        if (acl.Principal.Split(':', 2) is not [not ("" or "user"), not ""])
+            return $"\"{acl.Principal}\" is no principal. Write one such as User:alice.";
+
+        // The parser of addresses takes 10.1 for 10.0.0.1.
+        string? host = AclNames.FindHost(acl.Host);
+        if (host is null || (host != acl.Host && !acl.Host.Contains(':', StringComparison.Ordinal)))
+            return $"The host can't be \"{acl.Host}\". Write a whole IP address, a range such as 10.0.0.0/8, or \"*\".";
+
+        AclOperation[] supported = AclOperations.Of(acl.ResourceType);
+        return supported.Contains(acl.Operation)
+            ? FindNameProblem(acl)
+            : $"A {AclText.Word(acl.ResourceType)} has only these operations: {string.Join(", ", supported.Select(AclText.Word))}.";
+    }
+
+    private static string? FindNameProblem(Acl acl) => acl switch
+    {
+        { ResourceName: "*", PatternType: AclPatternType.Literal } => null,
+        { ResourceName: [.., '*'] } =>
+            $"\"{acl.ResourceName}\" is not a pattern. Write \"*\" alone, or the beginning of names with \"prefix: true\".",
+        { ResourceType: AclResourceType.Topic } when NewTopic.FindNameProblem(acl.ResourceName) is not null =>
+            $"No topic can be called \"{acl.ResourceName}\". Write several as [a, b].",
+        { ResourceType: AclResourceType.User } when !acl.ResourceName.Contains(':', StringComparison.Ordinal) =>
+            $"tokens-of takes a principal, such as User:{acl.ResourceName}.",
+        _ => null,
+    };
+}

@@ -1,0 +1,46 @@
+using System.IO.Enumeration;
+using Sluice.Cli.Commands.Applying.Files;
+using Sluice.Inspection;
+using Sluice.Metadata;
+using Sluice.Metadata.Images;
+using Sluice.Metadata.Voters;
+
+namespace Sluice.Cli.Commands.Applying.Planning;
+
+/// <summary>Says which topics and settings belong to the cluster or to other programs, and not to a file.</summary>
+internal static class Ownership
+{
+    private const string Minimum = ReplicationFactorPlan.MinimumSetting;
+
+    private static readonly string[] StateTopics =
+        ["*-changelog", "*-repartition", "*-subscription-*-topic", "*connect*configs", "*connect*offsets", "*connect*status", "*.internal"];
+
+    /// <summary>True for the notes of the controller, of a drain and of running reassignments.</summary>
+    public static bool IsManaged(string setting) => setting
+        is DemotedBrokers.SickSetting or DemotedBrokers.DrainedSetting or "sluice.balance.brokers" or "sluice.replication.growth.done"
+        or "leader.replication.throttled.replicas" or "follower.replication.throttled.replicas";
+
+    /// <summary>The controller writes a minimum of 1, and raises it as the cluster grows. An old export must not undo that.</summary>
+    public static bool IsExported(ConfigTarget target, string name, ConfigValue setting) =>
+        IsReadable(setting) && !IsManaged(name) && (target, name, setting.Value) != (ConfigTarget.AllBrokers, Minimum, "1");
+
+    /// <summary>The cluster's minimum can't be unset, and <c>cluster add</c> turns the keeping of the voters on.</summary>
+    public static bool MayBePruned(ConfigTarget target, string name, ConfigValue setting) =>
+        IsExported(target, name, setting) && !(target == ConfigTarget.AllBrokers && name is Minimum or VoterRule.Setting);
+
+    public static bool IsReadable(ConfigValue setting) => setting is { IsSecret: false, Value: not null };
+
+    public static bool IsOfCoordinator(string topic) =>
+        topic is InternalTopics.Offsets or InternalTopics.Transactions or InternalTopics.ShareStates;
+
+    /// <summary>Brokers mark only three topics as internal. By custom, those of registries and other tools begin with _ too.</summary>
+    public static bool HasInternalName(string topic) => topic.StartsWith('_');
+
+    /// <summary>True for the usual names of the internal topics of Kafka Streams, Kafka Connect and MirrorMaker.</summary>
+    public static bool HoldsApplicationState(string topic) => Matches(StateTopics, topic);
+
+    public static bool IsIgnored(ClusterFile file, string topic) => HasInternalName(topic) || Matches(file.IgnoredTopics, topic);
+
+    private static bool Matches(IEnumerable<string> patterns, string topic) =>
+        patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, topic, ignoreCase: false));
+}

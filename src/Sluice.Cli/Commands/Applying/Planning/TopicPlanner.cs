@@ -1,0 +1,79 @@
+using Sluice.Cli.Commands.Applying.Files;
+using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
+
+namespace Sluice.Cli.Commands.Applying.Planning;
+
+/// <summary>Plans the topics.</summary>
+internal static class TopicPlanner
+{
+    private const string Protection = "sluice.deletion.protection";
+
+    public static void Add(Plan plan, ClusterFile file, IReadOnlyDictionary<string, PresentState.Topic> present)
+    {
+        string[] listed = [.. file.Topics!.Select(static topic => topic.Name)];
+        ILookup<string, string> alike = listed.Union(present.Keys).ToLookup(ToMetricName);
+        foreach (ClusterFile.Topic topic in file.Topics!)
+        {
+            if (Ownership.IsOfCoordinator(topic.Name))
+                plan.Refuse(topic.Line, $"The cluster itself manages the topic \"{topic.Name}\". Remove it from the file.");
+            else if (present.TryGetValue(topic.Name, out PresentState.Topic? before)) AddChanges(plan, topic, before);
+            else if (alike[ToMetricName(topic.Name)].FirstOrDefault(name => name != topic.Name) is { } other)
+                plan.Refuse(topic.Line, $"\"{topic.Name}\" collides with \"{other}\", because metrics don't tell . from _. Rename it.");
+            else AddCreation(plan, topic);
+        }
+
+        AddDeletions(plan, present.Keys.Except(listed).Where(name => !Ownership.IsIgnored(file, name)).Select(name => present[name]));
+    }
+
+    private static string ToMetricName(string topic) => topic.Replace('.', '_');
+
+    private static void AddCreation(Plan plan, ClusterFile.Topic topic)
+    {
+        foreach (ClusterFile.Setting setting in topic.Settings)
+        {
+            if (SettingPlanner.FindProblem(ConfigTarget.Topic(topic.Name), setting, present: null) is { } problem)
+                plan.Refuse(setting.Line, problem);
+        }
+        plan.Changes.Add(new Change.CreateTopic(topic) { Line = topic.Line });
+    }
+
+    private static void AddChanges(Plan plan, ClusterFile.Topic topic, PresentState.Topic before)
+    {
+        if (topic.Partitions?.Value < before.Partitions)
+        {
+            plan.Refuse(topic.Partitions.Line, $"The topic \"{topic.Name}\" has {before.Partitions} partitions, and none can be removed. "
+                + "Write that number, or copy the records into a new topic.");
+        }
+        if (topic.Partitions?.Value > before.Partitions)
+        {
+            plan.Changes.Add(new Change.AddPartitions(before, topic.Partitions.Value) { Line = topic.Partitions.Line });
+            if (before.Settings.GetValueOrDefault("cleanup.policy")?.Value?.Contains("compact", StringComparison.Ordinal) == true)
+                plan.Warnings.Add($"Most keys of \"{topic.Name}\" move to another partition. Compaction never replaces their old values.");
+        }
+        if (topic.Replicas is { Value: int factor } && before.Factors.Any(present => present != factor))
+        {
+            string loss = $"This deletes all but {HumanText.FormatCount(factor, "replica")} of each partition of \"{topic.Name}\".";
+            plan.Changes.Add(
+                new Change.SetReplicas(before, factor) { Line = topic.Replicas.Line, Risk = factor < before.Factors[^1] ? loss : null });
+        }
+        SettingPlanner.Add(plan, ConfigTarget.Topic(topic.Name), topic.Settings, before.Settings);
+    }
+
+    private static void AddDeletions(Plan plan, IEnumerable<PresentState.Topic> unlisted)
+    {
+        List<string> spared = [];
+        foreach (var topic in unlisted.Where(static topic => !topic.IsInternal).OrderBy(static topic => topic.Name, StringComparer.Ordinal))
+        {
+            string name = $"topic \"{topic.Name}\"";
+            if (Ownership.HoldsApplicationState(topic.Name)) spared.Add(topic.Name);
+            else if (plan.Prunes(Sections.Topics) && topic.Settings.GetValueOrDefault(Protection)?.Value == "true")
+                plan.Refuse(0, $"The {name} is not in the file, but has {Protection}=true. List it, or unset that first.");
+            else plan.AddDeletion(Sections.Topics, new Change.DeleteTopic(topic) { Risk = $"This deletes the {name} with its records." });
+        }
+
+        if (spared.Count == 0 || !plan.Prunes(Sections.Topics)) return;
+        plan.Warnings.Add($"These topics stay, because they look like internal ones of Kafka Streams or Connect: {Sentences.List(spared)}."
+            + "\nName them in ignore-topics, or delete them with 'sluice topic delete'.");
+    }
+}
