@@ -1,4 +1,5 @@
 using Sluice.WebConsole.Access;
+using Sluice.WebConsole.Audit;
 using Sluice.WebConsole.Brokers;
 using Sluice.WebConsole.DeadLetters;
 using Sluice.WebConsole.Groups;
@@ -29,5 +30,6 @@ internal static class Areas
         TransactionsApi.Map(routes);
         SettingsApi.Map(routes);
         AccessApi.Map(routes);
+        AuditApi.Map(routes);
     }
 }

@@ -93,6 +93,7 @@ internal sealed class SteppedMember : ISteppedHost
         IDisk disk = (IDisk?)_windowsDisk ?? Disk;
         var seams = new NodeSeams(disk, _cluster.Network.Host(Host), Process, random, new NodeLoggers(_cluster.Log, LogLevel.Trace))
         {
+            KeepsAuditLog = _settings.Properties.All.Any(static setting => setting.Name == "sluice.audit.enable"),
             LoopLimit = 1,
             Descriptors = new DescriptorShares(_cluster.Options.LogFiles, Connections: int.MaxValue),
             MemoryBytes = _cluster.Options.MemoryBytesOf(Id),

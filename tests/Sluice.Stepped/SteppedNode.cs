@@ -121,6 +121,7 @@ internal sealed class SteppedNode : ISteppedHost
         var seams = new NodeSeams(_windowsDisk ?? (IDisk?)Meter ?? Disk, Network.Host(HostName), Scheduler, _random.Stream($"life-{Life}"),
             new NodeLoggers(Log, LogLevel.Trace))
         {
+            KeepsAuditLog = Settings.Properties.All.Any(static setting => setting.Name == "sluice.audit.enable"),
             LoopLimit = _options.Loops,
             MemoryBytes = _options.MemoryBytes,
             Heap = _options.Heap,

@@ -47,6 +47,7 @@ internal static class SluiceCommand
         ("registry", static _ => new RegistryCommand()),
         ("user", static _ => UserCommands.Create()),
         ("acl", static _ => AclCommands.Create()),
+        ("audit", static _ => new AuditCommand()),
         ("backup", static _ => BackupCommands.Create()),
         ("mirror", static _ => new MirrorCommand()),
         ("bench", static _ => new BenchCommand()),

@@ -244,6 +244,9 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     public Task<ClusterFindingsDescription> DescribeFindingsAsync(CancellationToken cancellationToken) =>
         _cluster.DescribeFindingsAsync(cancellationToken);
 
+    public Task<AuditLogDescription?> DescribeAuditLogAsync(AuditFilter filter, CancellationToken cancellationToken) =>
+        _cluster.DescribeAuditLogAsync(filter, cancellationToken);
+
     public IAdminClient Through(BrokerDescription broker) => _cluster.Through(broker);
 
     public IAdminClient WithPatience(TimeSpan patience) => _cluster.WithPatience(patience);

@@ -15,6 +15,9 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
     public Task<ClusterFindingsDescription> DescribeFindingsAsync(CancellationToken cancellationToken) =>
         AskForClusterAsync(includeFindings: true, cancellationToken);
 
+    public Task<AuditLogDescription?> DescribeAuditLogAsync(AuditFilter filter, CancellationToken cancellationToken) =>
+        AuditPages.ReadAsync(requests, filter, cancellationToken);
+
     public IAdminClient WithPatience(TimeSpan patience)
     {
         if (patience != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(patience, TimeSpan.Zero);

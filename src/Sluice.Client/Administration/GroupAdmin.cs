@@ -55,7 +55,10 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
             {
                 GroupId = group,
                 Members = [.. from id in ids
-                              select new LeaveGroupRequestMember { MemberId = byId[id].Id, GroupInstanceId = byId[id].InstanceId }],
+                              select new LeaveGroupRequestMember
+                              {
+                                  MemberId = byId[id].Id, GroupInstanceId = byId[id].InstanceId, Reason = "removed by an administrator",
+                              }],
             };
             BrokerNode coordinator = (await requests.FindCoordinatorsAsync([group], token).Stay()).Single();
             var response = await requests.SendAsync<LeaveGroupResponse>(

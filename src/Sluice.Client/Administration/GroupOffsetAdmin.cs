@@ -49,6 +49,7 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
             var request = new OffsetCommitRequest
             {
                 GroupId = group,
+                IsReset = open.All(one => string.IsNullOrEmpty(byPartition[one].Metadata)), // With metadata, a program notes its progress.
                 Topics =
                 [
                     .. open.GroupBy(static one => one.Topic).Select(topic => new OffsetCommitRequestTopic

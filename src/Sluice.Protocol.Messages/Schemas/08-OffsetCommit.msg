@@ -13,6 +13,7 @@ request OffsetCommit key 8 v2-10 flexible v8+
       CommittedOffset       int64
       CommittedLeaderEpoch  int32         v6+ =-1
       CommittedMetadata     string?
+  IsReset                    bool          v8+ tag10140  # only Sluice: tells the audit log that no consumer has sent this
 
 response OffsetCommit key 8 v2-10 flexible v8+
   ThrottleTimeMs  int32         v3+

@@ -4,6 +4,18 @@ request DescribeCluster key 60 v0-2 flexible v0+
   EndpointType                        int8          v1+ =1 strict
   IncludeFencedBrokers                bool          v2+ strict
   IncludeMetadata                     bool          v0+ tag10120  # only Sluice: for a backup
+  AuditPage                           bytes?        v0+ tag10140 =null  # only Sluice: from a node to the active controller
+  AuditQuery                          struct        v0+ tag10141  # only Sluice: asks for the audit log instead, if Limit is above 0
+    Limit           int32
+    SinceMs         int64
+    BeforeTimeMs    int64  # these four are the last entry of the previous page
+    BeforeNodeId    int32
+    BeforeRunId     int64
+    BeforeSequence  int64
+    User            string  # empty for any, as are the following
+    Action          string
+    Resource        string
+    Text            string
   IncludeFindings                     bool          v0+ tag21340  # only Sluice
   Vitals                              bytes?        v0+ tag21341 =null  # only Sluice: the NodeVitals of a node that probes this one
 
@@ -23,6 +35,7 @@ response DescribeCluster key 60 v0-2 flexible v0+
   ClusterAuthorizedOperations  int32         =-2147483648
   Metadata                     bytes?        v0+ tag10120 =null  # only Sluice: a snapshot, if the request has IncludeMetadata
   MetadataEndOffset            int64         v0+ tag10121
+  AuditPage                    bytes?        v0+ tag10140 =null  # only Sluice, for AuditPage and AuditQuery
   Findings                     []Finding?    v0+ tag21340 =null  # only Sluice, and only if the request has IncludeFindings
     Kind          string
     NodeId        int32  # the culprit

@@ -1,4 +1,6 @@
 using Sluice.Coordination.Shards;
+using Sluice.Metadata.Audit;
+using Sluice.Server.Audit;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Coordinators;
@@ -11,11 +13,19 @@ namespace Sluice.Server.Coordinators;
 internal sealed class ShardCall<TShard, TResponse>(
     RequestContext context, Action<TShard, PendingRequest<TResponse>, Decision> decide, Func<ErrorCode, TResponse> refuse,
     Action<TResponse> respond) : PendingRequest<TResponse>(context.ClientId, $"/{context.Connection.ClientAddress}", context.ApiVersion),
-    IShardWork<TShard>
+    IShardWork<TShard>, IAuditedCall
     where TShard : CoordinatorShard
 {
     private readonly HeldMemory? _held = context.Held;
+    private Func<TResponse, AuditEvent?>? _describe;
     private bool _hasResponded;
+
+    public Auditor? Auditor { get; init; }
+
+    public AuditEvent? Change { get; set; }
+
+    /// <summary>Reads the shard before an audited request is decided. Returns what finds the change in the response, or null.</summary>
+    public Func<TShard, Func<TResponse, AuditEvent?>?>? Observe { get; init; }
 
     /// <summary>Estimates the memory of a part of a response, if it can be much larger than its request.</summary>
     public Func<TResponse, long>? BytesOf { get; init; }
@@ -32,11 +42,18 @@ internal sealed class ShardCall<TShard, TResponse>(
     public void Decide(TShard shard, Decision decision)
     {
         EndWait();
+        if (Auditor is not null) _describe = Observe?.Invoke(shard);
         if (_held?.AdmitsPart() == false) Refuse(ErrorCode.CoordinatorNotAvailable);
         else decide(shard, this, decision);
     }
 
-    public override void OnDecided(TResponse response) => _held?.Add(BytesOf?.Invoke(response) ?? 0);
+    public override void OnDecided(TResponse response)
+    {
+        _held?.Add(BytesOf?.Invoke(response) ?? 0);
+
+        // The deletion of a share group has deleted its offsets before.
+        if (_describe?.Invoke(response) is { } change) Change = change with { Changes = [.. change.Changes, .. Change?.Changes ?? []] };
+    }
 
     /// <summary>Responds with an error, unless there was a response already.</summary>
     public override void Refuse(ErrorCode error)
@@ -44,6 +61,9 @@ internal sealed class ShardCall<TShard, TResponse>(
         EndWait();
         if (_hasResponded) return;
         _hasResponded = true;
+
+        // The records may still be committed, and then the client's next attempt finds nothing to change.
+        if (Change is not null) Auditor?.Record(Change, isUncertain: true);
         context.CloseIfFails(code => respond(refuse(code)), IsDenied || Mistake == ErrorCode.None ? error : Mistake);
     }
 
@@ -54,6 +74,7 @@ internal sealed class ShardCall<TShard, TResponse>(
     {
         if (_hasResponded) return;
         _hasResponded = true;
+        if (Change is not null) Auditor?.Record(Change);
         context.CloseIfFails(respond, response);
     }
 

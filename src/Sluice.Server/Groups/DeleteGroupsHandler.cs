@@ -23,6 +23,8 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : Reques
                 onDeleted)
             {
                 IsDenied = !view.AccessOf(context).AllowsGroup(id),
+                Auditor = view.AuditorOf(context),
+                Observe = shard => GroupAudit.ObserveDeletion(shard, id),
             },
             results => context.Respond(new DeleteGroupsResponse { Results = [.. results] }));
 }

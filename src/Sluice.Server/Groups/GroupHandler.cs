@@ -1,5 +1,6 @@
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Metadata.Audit;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
@@ -38,12 +39,15 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
         }
         Func<string, bool>? allowsTopic = access.IsChecked ? TopicCheckOf(access) : null;
         if (BytesOf is not null) context.Held = new HeldMemory(coordinator.Lanes.Requests, requestBytes: 0);
+        var observe = view.Audit is null ? null : ObserverOf(context, request);
         var call = new ShardCall<GroupShard, TResponse>(
             context, (shard, to, decision) => Decide(shard, to, request, decision),
             error => RefuseForCoordinator(request, error, version, allowsTopic), context.Respond)
         {
             BytesOf = BytesOf,
             AllowsTopic = allowsTopic,
+            Auditor = observe is null ? null : view.AuditorOf(context),
+            Observe = observe,
         };
         coordinator.Submit(context, GroupOf(request), view.Image, call);
     }
@@ -61,6 +65,9 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
 
     /// <summary>Returns the check for the topics that the shard comes across, or null if the API needs none.</summary>
     protected virtual Func<string, bool>? TopicCheckOf(Access access) => null;
+
+    /// <summary>Returns <see cref="ShardCall{TShard, TResponse}.Observe"/>, or null if the request is not administrative.</summary>
+    protected virtual Func<GroupShard, Func<TResponse, AuditEvent?>?>? ObserverOf(RequestContext context, TRequest request) => null;
 
     /// <summary>Returns the id of the group.</summary>
     protected abstract override string GroupOf(TRequest request);

@@ -1,7 +1,9 @@
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Metadata.Audit;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
 
 namespace Sluice.Server.Groups;
 
@@ -17,4 +19,8 @@ internal sealed class LeaveGroupHandler(GroupCoordinator coordinator) : GroupHan
         shard.Classic.Leave(to, request, decision);
 
     protected override LeaveGroupResponse Refuse(LeaveGroupRequest request, ErrorCode error) => new() { ErrorCode = (short)error };
+
+    protected override Func<GroupShard, Func<LeaveGroupResponse, AuditEvent?>?>? ObserverOf(
+        RequestContext context, LeaveGroupRequest request) =>
+        shard => GroupAudit.ObserveRemoval(shard, context, request);
 }

@@ -1,8 +1,10 @@
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Offsets;
 using Sluice.Coordination.Shards;
+using Sluice.Metadata.Audit;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
 
 namespace Sluice.Server.Groups;
@@ -11,6 +13,8 @@ namespace Sluice.Server.Groups;
 internal sealed class OffsetCommitHandler(GroupCoordinator coordinator)
     : GroupHandler<OffsetCommitRequest, OffsetCommitResponse>(coordinator)
 {
+    private readonly CommitAudit _audit = new();
+
     public override ApiKey Key => ApiKey.OffsetCommit;
 
     protected override string GroupOf(OffsetCommitRequest request) => request.GroupId;
@@ -29,4 +33,12 @@ internal sealed class OffsetCommitHandler(GroupCoordinator coordinator)
         OffsetStore.RefuseValid(request, error, version, Cluster, allowsTopic);
 
     protected override Func<string, bool> TopicCheckOf(Access access) => access.AllowsTopic;
+
+    protected override Func<GroupShard, Func<OffsetCommitResponse, AuditEvent?>?>? ObserverOf(
+        RequestContext context, OffsetCommitRequest request) =>
+        request.GenerationIdOrMemberEpoch < 0 ? ObserveWithoutGeneration(context, request) : null;
+
+    /// <summary>A method of its own, so that the commits of members allocate no closure.</summary>
+    private Func<GroupShard, Func<OffsetCommitResponse, AuditEvent?>?> ObserveWithoutGeneration(
+        RequestContext context, OffsetCommitRequest request) => shard => _audit.Observe(context, request, shard, Cluster);
 }

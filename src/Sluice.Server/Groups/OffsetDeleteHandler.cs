@@ -1,7 +1,9 @@
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Metadata.Audit;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
 
 namespace Sluice.Server.Groups;
@@ -21,4 +23,8 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator coordinator)
     protected override OffsetDeleteResponse Refuse(OffsetDeleteRequest request, ErrorCode error) => new() { ErrorCode = (short)error };
 
     protected override Func<string, bool> TopicCheckOf(Access access) => access.AllowsTopic;
+
+    protected override Func<GroupShard, Func<OffsetDeleteResponse, AuditEvent?>?>? ObserverOf(
+        RequestContext context, OffsetDeleteRequest request) =>
+        shard => GroupAudit.ObserveOffsetDeletion(shard, request.GroupId);
 }

@@ -52,7 +52,7 @@ internal sealed class NodeParts
         Fetchers = new ReplicaFetchers(peers);
         Repairs = NodeBackground.CreateRepairs(peers, seams, events, this);
         Replicas = NodeReplicas.Create(settings, seams, directories, events, this);
-        Metadata = NodeMetadata.Open(settings, seams, directories, Security, Replicas.Lane, events.OnLaneFailed);
+        Metadata = NodeMetadata.Open(settings, seams, directories, Security, Replicas.Lane, View.Current.Audit, events.OnLaneFailed);
         Vitals = NodeMetadata.CreateVitals(seams, directories, Security, View, Metadata, peers.Watch, events.OnLaneFailed);
         Lifecycle = NodeReplicas.CreateLifecycle(settings, seams, directories, this);
         DirectoryReports = new DirectoryReports(Metadata, Lifecycle, settings.NodeId);

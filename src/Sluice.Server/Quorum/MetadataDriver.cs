@@ -7,6 +7,7 @@ using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Replication.Raft;
+using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum.Controllers;
 using Sluice.Server.Runtime;
@@ -60,6 +61,8 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         var addresses = new QuorumAddresses(services.Settings, () => node.Membership.Voters);
         if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses, Counters));
         _remote = new RemoteController(services, Lane, node, addresses, Decide);
+        if (services.Audit is { } audit)
+            audit.Exchange = new AuditExchange(audit, Lane, () => node.LeaderId == services.Settings.NodeId, _remote.ConnectForAudit);
         _watch = new QuorumWatch(services, _raft, addresses);
         _committed.Add(_admission = new MetadataAdmission(services));
     }
@@ -155,6 +158,8 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     {
         _snapshotSchedule.Begin(lane);
         _watch.Begin(lane);
+        _services.Audit?.Writer.Start();
+        _services.Audit?.Exchange?.Wake();
         _raft.Step(RaftInput.Start, lane);
     });
 
@@ -190,8 +195,8 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     /// </summary>
     public void Stop(Action stopped) => Lane.Post(lane =>
     {
-        _stopped = stopped;
-        if (_hasEnded) stopped();
+        _stopped = _services.Audit is { } audit ? () => audit.Writer.Stop(stopped) : stopped;
+        if (_hasEnded) _stopped();
         else _raft.Step(RaftInput.Stop, lane);
     });
 
@@ -339,6 +344,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         _tasks.ExtendSessionsAfterPause(lane);
         PreparedDecision prepared;
         short? kraftVersion;
+        Action<bool>? audit;
         var turn = new ControllerTurn(active.Controller, Node, _services, lane.Now, lane.NowMs);
         try
         {
@@ -346,6 +352,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
 
             // A small request of a client can lead to large records. Requests of brokers have no limit.
             prepared = active.Prepare(records, isAtomic, lane, work.IsFromClient ? _services.MaxRecordBytes : long.MaxValue);
+            audit = turn.PrepareAudit(records, prepared.Next.Image, kraftVersion);
         }
         catch (Exception e)
         {
@@ -369,6 +376,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
             return;
         }
 
+        work.Audit = audit;
         if (kraftVersion is { } raised) _raft.Step(RaftInput.RaiseKRaftVersion(raised), lane);
         active.RespondWhenCommitted(work, prepared.Changes, Node.Log.EndOffset, _committed.ReplayedOffset, lane);
     }

@@ -4,6 +4,7 @@ using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Metadata.Images;
+using Sluice.Server.Audit;
 using Sluice.Server.Network.Authentication;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
@@ -56,6 +57,9 @@ internal sealed record MetadataServices
     /// sends the responses.
     /// </summary>
     public Lane? ClientResponses { get; init; }
+
+    /// <summary>The audit log, or null if it is turned off. It starts and stops with the metadata lane.</summary>
+    public AuditTrail? Audit { get; init; }
 
     public required ILogger Log { get; init; }
 

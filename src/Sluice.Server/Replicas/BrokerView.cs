@@ -5,6 +5,7 @@ using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Quotas;
 using Sluice.Protocol;
+using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Authentication;
 using Sluice.Server.Network.Authorization;
@@ -73,6 +74,12 @@ internal sealed record BrokerView
     /// <summary>Checks permissions. Null if everybody may do everything.</summary>
     public NodeAuthorizer? Authorizer { get; init; }
 
+    /// <summary>The audit log of administrative changes, or null if it is turned off.</summary>
+    public AuditTrail? Audit { get; init; }
+
+    /// <summary>Returns what records the changes of a request, or null.</summary>
+    public Auditor? AuditorOf(RequestContext context) => Audit?.AuditorOf(context.ApiKey, context.Connection.Caller, context.ClientId);
+
     /// <summary>Returns what the sender of a request may do.</summary>
     public Access AccessOf(RequestContext context) => AccessOf(context, context.Connection.Caller, context.ApiKey);
 
@@ -102,6 +109,7 @@ internal sealed record BrokerView
             Lookups = lookups,
             LimitedHosts = new LimitedHosts(lookups, layers, seams.Loggers.Network),
             Authorizer = settings.Authorization is { } checks ? new NodeAuthorizer(checks, seams.Loggers.Authorizer) : null,
+            Audit = AuditTrail.Open(settings, seams),
             Image = MetadataImage.Empty,
             TopicSettings = new TopicLogSettings(layers),
             Topics = HostedTopics.Empty,

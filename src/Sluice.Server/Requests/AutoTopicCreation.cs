@@ -111,8 +111,11 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
 
         protected override CreateTopicsRequest Create() => new() { Topics = [topic] };
 
-        protected override ControllerResult<CreateTopicsResponse> Decide(ControllerTurn turn, CreateTopicsRequest request) =>
-            turn.Controller.Topics.Create(request, turn.Random);
+        protected override ControllerResult<CreateTopicsResponse> Decide(ControllerTurn turn, CreateTopicsRequest request)
+        {
+            if (client is not null) turn.AuditAs(ApiKey.CreateTopics, client, clientId: null);
+            return turn.Controller.Topics.Create(request, turn.Random);
+        }
 
         public override void OnResponse(CreateTopicsResponse response, Lane lane) => owner.OnResponse(response.Topics[0]);
 

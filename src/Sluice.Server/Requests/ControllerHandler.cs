@@ -138,6 +138,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
         {
             if (turn.Now >= deadline) return new([], handler.Refuse(request, ErrorCode.RequestTimedOut));
             turn.IsDirect = !IsForwarding;
+            turn.AuditAs(handler.Key, access.Caller, context.ClientId);
             return handler.Decide(turn, access, request, context.ApiVersion, _mutations, ref complete);
         }
 
@@ -181,10 +182,13 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
         ControllerHandler<TRequest, TResponse> handler, ForwardedRequest forwarded, TRequest request, Action<TResponse>? complete)
         : ControllerWork<TResponse>
     {
-        public override ControllerResult<TResponse> Decide(ControllerTurn turn) =>
-            turn.Now >= forwarded.Envelope.ReceivedAt.PlusMs(handler.TimeoutMs(request))
+        public override ControllerResult<TResponse> Decide(ControllerTurn turn)
+        {
+            turn.AuditAs(handler.Key, forwarded.Access.Caller, forwarded.Header.ClientId);
+            return turn.Now >= forwarded.Envelope.ReceivedAt.PlusMs(handler.TimeoutMs(request))
                 ? new([], handler.Refuse(request, ErrorCode.RequestTimedOut))
                 : handler.Decide(turn, forwarded.Access, request, forwarded.Version, forwarded.Mutations, ref complete);
+        }
 
         public override void OnResponse(TResponse response, Lane lane)
         {

@@ -56,6 +56,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     /// <summary>Shows which I/O of one node is unfinished. Seams from <see cref="WithOwnMemory"/> don't share it.</summary>
     internal IoWatch Io { get; private init; } = new();
 
+    /// <summary>False for stepped nodes that don't ask for it, because its lane and its requests change what a seed does.</summary>
+    internal bool KeepsAuditLog { get; init; } = true;
+
     /// <summary>The most processor loops that the node creates. By default that is the number of cores.</summary>
     public int LoopLimit { get; init; } = Environment.ProcessorCount;
 

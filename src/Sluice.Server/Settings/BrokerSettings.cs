@@ -134,6 +134,8 @@ public sealed class BrokerSettings
 
     public long Long(string name) => _reader.Long(name);
 
+    internal bool Boolean(string name) => _reader.Boolean(name);
+
     private void ThrowIfForZooKeeper()
     {
         const string name = "zookeeper.connect";

@@ -27,6 +27,7 @@ internal abstract class ShareOffsetsHandler<TRequest, TResponse>(GroupCoordinato
             {
                 AllowsTopic = view.AccessOf(context).AllowsTopic,
                 Mistake = GroupRequests.CheckId(GroupOf(request)),
+                Auditor = view.AuditorOf(context), // StateChangeRun knows the offsets.
             },
             responses => context.Respond(responses[0]),
             coordinator.Lanes.RequestsToMany);

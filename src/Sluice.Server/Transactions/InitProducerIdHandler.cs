@@ -1,5 +1,6 @@
 using Sluice.Coordination.Shards;
 using Sluice.Coordination.Transactions;
+using Sluice.Metadata.Audit;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -52,8 +53,18 @@ internal sealed class InitProducerIdHandler(TransactionCoordinator coordinator) 
                 ErrorCode = result.Error.InVersion(context.ApiVersion, FirstVersionWithFenced),
                 ProducerId = result.Producer.Id,
                 ProducerEpoch = result.Producer.Epoch,
-            })));
+            }))
+        {
+            Auditor = request.ProducerId < 0 ? view.AuditorOf(context) : null,
+            Observe = shard => ObserveAbort(shard, request.TransactionalId!),
+        });
     }
+
+    /// <summary>Tools abort an open transaction by taking over its id. So does the successor of a producer that has crashed.</summary>
+    private static Func<ProducerResult, AuditEvent?>? ObserveAbort(TransactionShard shard, string id) =>
+        shard.Describe(id, allowsTopic: static _ => false) is { TransactionState: nameof(TransactionStatus.Ongoing) } open
+            ? _ => new AuditEvent(AuditActions.TransactionAbort, id, [($"producer {open.ProducerId}", "open", "aborted")])
+            : null;
 
     private static InitProducerIdResponse Respond(long? id) => id is { } given
         ? new InitProducerIdResponse { ProducerId = given, ProducerEpoch = 0 }

@@ -1,6 +1,8 @@
 using Sluice.Coordination.Shards;
+using Sluice.Metadata.Audit;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
@@ -57,10 +59,22 @@ internal sealed class WriteTxnMarkersHandler(TransactionCoordinator coordinator)
         }),
     };
 
+    /// <summary>Coordinators of Sluice and of Apache Kafka call themselves <c>broker-N-…</c>.</summary>
+    private static bool IsFromCoordinator(RequestContext context, BrokerView view) =>
+        context.Listener.Name == view.Settings.Listeners.InterBrokerName
+        && context.ClientId.StartsWith("broker-", StringComparison.Ordinal);
+
+    private static void Audit(Auditor auditor, WriteTxnMarkersRequestMarker marker, string topic, int partition)
+    {
+        string outcome = marker.TransactionResult ? "committed" : "aborted";
+        auditor.Record(AuditActions.TransactionAbort, topic, ($"producer {marker.ProducerId} in {topic}-{partition}", null, outcome));
+    }
+
     private void Write(RequestContext context, BrokerView view, WriteTxnMarkersRequest request)
     {
         MarkerWriter writer = coordinator.Of(context.Loop).Writer;
         WriteTxnMarkersResponse response = Refuse(request, ErrorCode.RequestTimedOut);
+        Auditor? auditor = IsFromCoordinator(context, view) ? null : view.AuditorOf(context);
         int open = 0;
         foreach ((WriteTxnMarkersRequestMarker asked, WriteTxnMarkersResponseMarker result) in request.Markers.Zip(response.Markers))
         {
@@ -74,6 +88,7 @@ internal sealed class WriteTxnMarkersHandler(TransactionCoordinator coordinator)
                     writer.Write(view.Topics, new(topic.Name, partition.PartitionIndex), marker, error =>
                     {
                         partition.ErrorCode = (short)error;
+                        if (error == ErrorCode.None && auditor is not null) Audit(auditor, asked, topic.Name, partition.PartitionIndex);
                         if (--open == 0) context.CloseIfFails(context.Respond, response);
                     });
                 }

@@ -21,6 +21,16 @@ internal sealed class GroupReset : FriendlyCommand
         HelpName = "N", Description = "Instead of --to: moves the committed offsets forward by N, or back by -N.",
     };
 
+    private readonly Option<bool> _undo = new("--undo")
+    {
+        Description = "Instead of --to: restores the offsets before the last reset, which the audit log has.",
+    };
+
+    private readonly Option<string?> _entry = new("--entry")
+    {
+        HelpName = "ID", Description = "With --undo: an earlier reset, or a deletion of the group or its offsets, from 'sluice audit'.",
+    };
+
     private readonly Option<string[]> _topics = new("--topic", "-t")
     {
         HelpName = "TOPIC", Description = "Only this topic. May be repeated. Default: all in which the group has offsets.",
@@ -37,6 +47,8 @@ internal sealed class GroupReset : FriendlyCommand
         Add(_group);
         Add(_to);
         Add(_shift);
+        Add(_undo);
+        Add(_entry);
         Add(_topics);
         Add(_partitions);
         Examples =
@@ -44,11 +56,14 @@ internal sealed class GroupReset : FriendlyCommand
             new("Read everything again", $"{scope.Command} reset billing --to start"),
             new("See what going back an hour would do", $"{scope.Command} reset billing --to @-1h --dry-run"),
             new("Skip one bad record, without a question", $"{scope.Command} reset billing -t orders -p 3 --shift 1 --yes"),
+            new("Take back the last reset, whoever made it", $"{scope.Command} reset billing --undo"),
         ];
     }
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
+        if (run.Get(_undo)) return await UndoAsync(run);
+        if (run.Get(_entry) is not null) throw CommandFailedException.Usage("--entry names what --undo takes back. Add --undo.");
         if ((run.Get(_to) is null) == (run.Get(_shift) is null))
             throw CommandFailedException.Usage($"Say where the group goes on, with either --to or --shift.\n--to takes {Position.Forms}.");
         Position to = run.Get(_to) is { } text ? Position.Parse(_to.Name, text, DateTimeOffset.UtcNow) : Position.End;
@@ -79,10 +94,21 @@ internal sealed class GroupReset : FriendlyCommand
     }
 
     /// <summary>A share group has no offset in a partition that it has not read yet.</summary>
-    private static async Task<Dictionary<TopicPartition, Offset>> ReadOffsetsAsync(IAdminClient admin, string name, bool isShare) => isShare
+    public static async Task<Dictionary<TopicPartition, Offset>> ReadOffsetsAsync(IAdminClient admin, string name, bool isShare) => isShare
         ? (await admin.ListShareGroupOffsetsAsync(name))
             .ToDictionary(static one => one.Partition, static one => one.Error is null ? one.Start : throw new KafkaException(one.Error))
         : (await admin.ListGroupOffsetsAsync(name)).ToDictionary(static one => one.TopicPartition, static one => one.Offset);
+
+    private async Task<int> UndoAsync(CommandRun run)
+    {
+        InputText.AllowOne((_undo.Name, true), (_to.Name, run.Get(_to) is not null), (_shift.Name, run.Get(_shift) is not null));
+        (string[] topics, int[] numbers) = (run.Get(_topics) ?? [], _partitions.Read(run));
+        await using KafkaClient client = await run.ConnectAsync();
+        return await new ResetUndo(run, client.Admin, _scope, run.Get(_group)).RunAsync(run.Get(_entry), IsChosen);
+
+        bool IsChosen(TopicPartition partition) =>
+            (topics is [] || topics.Contains(partition.Topic)) && (numbers is [] || numbers.Contains(partition.Partition));
+    }
 
     private async Task<OffsetMove[]> PlanAsync(CommandRun run, IAdminClient admin, Position to, Dictionary<TopicPartition, Offset> current)
     {

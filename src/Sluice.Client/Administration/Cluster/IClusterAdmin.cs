@@ -17,6 +17,13 @@ public interface IClusterAdmin
         throw new NotSupportedException();
 
     /// <summary>
+    /// Returns one broker's copy of the cluster's audit log, or null if the broker keeps none, as Apache Kafka doesn't. It needs Describe
+    /// and DescribeConfigs on the cluster. Like <see cref="DescribeFindingsAsync"/>, it fails at once if the broker can't be reached.
+    /// </summary>
+    Task<AuditLogDescription?> DescribeAuditLogAsync(AuditFilter filter, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>
     /// Returns a client that sends to this broker whatever any broker could handle, also if the broker is fenced. Requests for a certain
     /// leader, coordinator or broker still go there. It shares the connections of this client, and needs no disposing.
     /// </summary>

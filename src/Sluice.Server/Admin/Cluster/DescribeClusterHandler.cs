@@ -23,12 +23,21 @@ internal sealed class DescribeClusterHandler(Func<int> leaderId, VitalsMonitor v
     public override ApiKey Key => ApiKey.DescribeCluster;
 
     /// <summary>Vitals can get a broker demoted, so a probe needs the permission of a heartbeat.</summary>
-    protected override ErrorCode Admit(RequestContext context, BrokerView view, DescribeClusterRequest request) => request.Vitals is null
-        ? base.Admit(context, view, request)
-        : view.AccessOf(context, context.Connection.Caller, ApiKey.BrokerHeartbeat).Quietly.Admit(group: null);
+    protected override ErrorCode Admit(RequestContext context, BrokerView view, DescribeClusterRequest request)
+    {
+        if (AuditRequests.IsFor(request)) return AuditRequests.Admit(context, view, request);
+        return request.Vitals is null
+            ? base.Admit(context, view, request)
+            : view.AccessOf(context, context.Connection.Caller, ApiKey.BrokerHeartbeat).Quietly.Admit(group: null);
+    }
 
     protected override void Handle(RequestContext context, BrokerView view, DescribeClusterRequest request)
     {
+        if (AuditRequests.IsFor(request))
+        {
+            AuditRequests.Handle(context, view, request);
+            return;
+        }
         if (request.Vitals is { } probe)
         {
             context.Respond(AnswerProbe(context, view, probe));

@@ -3,6 +3,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
 using Sluice.Server.Quorum;
@@ -26,8 +27,9 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
     {
         var order = new ResourceOrder(request.Resources.Select(static one => (one.ResourceType, one.ResourceName)));
         Action<IncrementalAlterConfigsResponse> addDenied = TakeDenied(view.AccessOf(context), request);
+        Auditor? auditor = view.AuditorOf(context);
         IEnumerable<IncrementalAlterConfigsResponseResult> loggers =
-            [.. LoggerChanges.Take(view, request).Select(done => Result(done.Resource, done.Error.Code, done.Error.Text))];
+            [.. LoggerChanges.Take(view, request, auditor).Select(done => Result(done.Resource, done.Error.Code, done.Error.Text))];
         new ConfigChangePrecheck(view).TakeRefused(
             context, request.Resources,
             resource => (resource.ResourceType, resource.ResourceName),

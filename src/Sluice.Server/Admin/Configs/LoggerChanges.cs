@@ -1,9 +1,11 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Sluice.Metadata.Audit;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Audit;
 using Sluice.Server.Replicas;
 using Sluice.Server.Runtime;
 
@@ -31,7 +33,7 @@ internal static class LoggerChanges
     /// a resource are made or none.
     /// </summary>
     public static List<(IncrementalAlterConfigsRequestResource Resource, ApiError Error)> Take(
-        BrokerView view, IncrementalAlterConfigsRequest request)
+        BrokerView view, IncrementalAlterConfigsRequest request, Auditor? auditor)
     {
         List<IncrementalAlterConfigsRequestResource> taken =
             [.. request.Resources.Where(static resource => resource.ResourceType == (sbyte)ConfigResourceType.BrokerLogger)];
@@ -43,7 +45,7 @@ internal static class LoggerChanges
         {
             ApiError error = times[resource.ResourceName] > 1
                 ? Invalid("Each resource must appear at most once.") : Check(view, resource);
-            if (!error.IsFailure && !request.ValidateOnly) Apply(view.Loggers, resource.Configs);
+            if (!error.IsFailure && !request.ValidateOnly) Apply(view, resource.Configs, auditor);
             results.Add((resource, error));
         }
         return results;
@@ -76,12 +78,18 @@ internal static class LoggerChanges
             $"{change.Value} is not a log level. Use one of: {string.Join(", ", LogLevelNames.All)}.");
     }
 
-    private static void Apply(NodeLoggers loggers, List<IncrementalAlterConfigsRequestConfig> changes)
+    private static void Apply(BrokerView view, List<IncrementalAlterConfigsRequestConfig> changes, Auditor? auditor)
     {
         foreach (IncrementalAlterConfigsRequestConfig change in changes)
         {
             LogLevel? level = change.ConfigOperation == Set ? LogLevelNames.Find(change.Value!) : null;
-            loggers.Find(change.Name)!.OwnLevel = level;
+            NodeLogger logger = view.Loggers.Find(change.Name)!;
+            if (logger.OwnLevel == level) continue;
+
+            // First, because the new level may silence the entry's line.
+            string? after = level is { } own ? LogLevelNames.NameOf(own) : null;
+            auditor?.Record(AuditActions.BrokerLogLevel, $"{view.NodeId}", (logger.Name, LogLevelNames.NameOf(logger.Level), after));
+            logger.OwnLevel = level;
         }
     }
 

@@ -1,7 +1,9 @@
 using Sluice.Base.Buffers;
+using Sluice.Metadata.Audit;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Background;
@@ -24,9 +26,10 @@ internal sealed class AlterReplicaLogDirsHandler(
 
     protected override void Handle(RequestContext context, BrokerView view, AlterReplicaLogDirsRequest request)
     {
+        Auditor? auditor = view.AuditorOf(context);
         if (AsksForRepair(request))
         {
-            ErrorCode error = request.Dirs.Count > 0 ? ErrorCode.InvalidRequest : repairs.Run(view, request.Repair);
+            ErrorCode error = request.Dirs.Count > 0 ? ErrorCode.InvalidRequest : repairs.Run(view, request.Repair, auditor);
             context.Respond(Refuse(request, error));
             return;
         }
@@ -38,7 +41,7 @@ internal sealed class AlterReplicaLogDirsHandler(
         }
         mover.Run(() =>
         {
-            context.CloseIfFails(asked => context.Respond(MoveAll(view, asked)), request);
+            context.CloseIfFails(asked => context.Respond(MoveAll(view, asked, auditor)), request);
             waiting.Release(heldBytes);
         });
     }
@@ -58,7 +61,7 @@ internal sealed class AlterReplicaLogDirsHandler(
     private static bool AsksForRepair(AlterReplicaLogDirsRequest request) => (RepairAction)request.Repair.Action != RepairAction.None;
 
     /// <summary>As in Kafka, the last directory counts for a partition that the request names more than once.</summary>
-    private AlterReplicaLogDirsResponse MoveAll(BrokerView view, AlterReplicaLogDirsRequest request)
+    private AlterReplicaLogDirsResponse MoveAll(BrokerView view, AlterReplicaLogDirsRequest request, Auditor? auditor)
     {
         var response = new AlterReplicaLogDirsResponse();
         var topics = request.Dirs.SelectMany(static one => one.Topics, static (directory, topic) => (directory.Path, Topic: topic));
@@ -68,7 +71,7 @@ internal sealed class AlterReplicaLogDirsHandler(
             var moves = named.SelectMany(static one => one.Topic.Partitions, static (one, index) => (one.Path, Index: index));
             foreach (var move in moves.GroupBy(static one => one.Index, static one => one.Path, SeededNumbers.Comparer))
             {
-                ErrorCode error = Move(view, new TopicPartition(named.Key, move.Key), move.Last());
+                ErrorCode error = Move(view, new TopicPartition(named.Key, move.Key), move.Last(), auditor);
                 result.Partitions.Add(new AlterReplicaLogDirsResponsePartition { PartitionIndex = move.Key, ErrorCode = (short)error });
             }
             if (result.Partitions.Count > 0) response.Results.Add(result);
@@ -77,7 +80,7 @@ internal sealed class AlterReplicaLogDirsHandler(
     }
 
     /// <summary>Checks everything in the order of Kafka.</summary>
-    private ErrorCode Move(BrokerView view, TopicPartition name, string path)
+    private ErrorCode Move(BrokerView view, TopicPartition name, string path, Auditor? auditor)
     {
         bool isTooLong = name.Topic.Length > PartitionDirectoryName.MaxLength
             || PartitionDirectoryName.For(name, PartitionDirectoryKind.Future, Uuid.Zero).Length > PartitionDirectoryName.MaxLength;
@@ -92,6 +95,12 @@ internal sealed class AlterReplicaLogDirsHandler(
 
         // As in Kafka. A directory that is offline may have an unfinished copy of the replica, and its next start would continue that move.
         bool isComplete = directories.Count(static directory => !directory.IsOffline) == view.Settings.Disk.LogDirs.Count;
-        return isComplete || partition!.Directory == target ? mover.Move(partition!, target) : ErrorCode.KafkaStorageError;
+        if (!isComplete && partition!.Directory != target) return ErrorCode.KafkaStorageError;
+
+        LogDirectory? before = partition!.Log?.Future?.Target ?? partition.Directory;
+        error = mover.Move(partition, target);
+        if (error == ErrorCode.None && before != target)
+            auditor?.Record(AuditActions.TopicMoveLogDir, name.Topic, ($"{name} on broker {view.NodeId}", before?.Path, path));
+        return error;
     }
 }

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Audit;
 using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
@@ -28,19 +29,29 @@ internal sealed class DeleteRecordsHandler(PublishedView published) : RequestHan
         foreach (IGrouping<string, DeleteRecordsRequestTopic> topic in request.Topics.GroupBy(topic => topic.Name))
         {
             var deleted = new DeleteRecordsResponseTopic { Name = topic.Key };
+            List<(string, string?, string?)> moved = [];
             bool isAllowed = view.AccessOf(context).AllowsTopic(topic.Key);
             foreach (var partition in topic.SelectMany(part => part.Partitions).GroupBy(one => one.PartitionIndex, SeededNumbers.Comparer))
-                deleted.Partitions.Add(isAllowed ? Delete(view, topic.Key, partition.Last(), wait) : Deny(partition.Key));
+                deleted.Partitions.Add(isAllowed ? Delete(view, topic.Key, partition.Last(), wait, moved) : Deny(partition.Key));
             if (deleted.Partitions.Count > 0) response.Topics.Add(deleted);
+            if (!IsStreamsCleanup(context, topic.Key)) view.AuditorOf(context)?.Record(AuditActions.TopicDeleteRecords, topic.Key, moved);
         }
         wait.Start(request.TimeoutMs);
     }
+
+    /// <summary>Kafka Streams deletes what it has processed of its repartition topics, twice a minute.</summary>
+    private static bool IsStreamsCleanup(RequestContext context, string topic) =>
+        context.ClientId.EndsWith("-admin", StringComparison.Ordinal)
+        && (topic.EndsWith("-repartition", StringComparison.Ordinal) || IsOfForeignKeyJoin(topic));
+
+    private static bool IsOfForeignKeyJoin(string topic) =>
+        topic.EndsWith("-topic", StringComparison.Ordinal) && topic.Contains("-subscription-re", StringComparison.OrdinalIgnoreCase);
 
     private static DeleteRecordsResponsePartition Deny(int partition) =>
         new() { PartitionIndex = partition, ErrorCode = (short)ErrorCode.TopicAuthorizationFailed, LowWatermark = -1 };
 
     private static DeleteRecordsResponsePartition Delete(
-        BrokerView view, string topic, DeleteRecordsRequestPartition asked, DeletionWait wait)
+        BrokerView view, string topic, DeleteRecordsRequestPartition asked, DeletionWait wait, List<(string, string?, string?)> moved)
     {
         var deletion = new Deletion(asked.Offset);
         ErrorCode error = view.Topics.FindPartition(topic, asked.PartitionIndex, out Partition? partition);
@@ -54,6 +65,8 @@ internal sealed class DeleteRecordsHandler(PublishedView published) : RequestHan
             LowWatermark = error == ErrorCode.None ? deletion.StartOffset : -1,
         };
         if (error == ErrorCode.None) wait.Add(partition!, deletion.WantedOffset, result);
+        if (deletion.StartOffset != deletion.StartBefore)
+            moved.Add(($"{topic}-{asked.PartitionIndex}", $"{deletion.StartBefore}", $"{deletion.StartOffset}"));
         return result;
     }
 
@@ -63,10 +76,13 @@ internal sealed class DeleteRecordsHandler(PublishedView published) : RequestHan
 
         public long WantedOffset { get; private set; }
 
+        public long StartBefore { get; private set; }
+
         public long StartOffset { get; private set; }
 
         public void Apply(PartitionLog log)
         {
+            StartBefore = log.LogStartOffset;
             WantedOffset = offset == UpToHighWatermark ? log.HighWatermark : offset;
             if (log.Settings is { IsCompact: true, IsDelete: false }) Error = ErrorCode.PolicyViolation;
             else if (WantedOffset < 0 || WantedOffset > log.HighWatermark) Error = ErrorCode.OffsetOutOfRange;

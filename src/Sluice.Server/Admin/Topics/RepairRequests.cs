@@ -1,5 +1,7 @@
+using Sluice.Metadata.Audit;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Audit;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Replicas.Repair;
@@ -43,7 +45,7 @@ internal sealed class RepairRequests(IReadOnlyList<LogDirectory> directories, Re
         return storage;
     }
 
-    public ErrorCode Run(BrokerView view, AlterReplicaLogDirsRequestRepair request)
+    public ErrorCode Run(BrokerView view, AlterReplicaLogDirsRequestRepair request, Auditor? auditor)
     {
         switch ((RepairAction)request.Action)
         {
@@ -59,7 +61,10 @@ internal sealed class RepairRequests(IReadOnlyList<LogDirectory> directories, Re
                     return ErrorCode.UnknownTopicOrPartition;
 
                 // A request that comes too late, or a second time, must not give up what is damaged next.
-                if (partition!.Log?.Damage.Count > 0) repairs.AcceptLoss(partition);
+                if (partition!.Log is not { Damage.Count: > 0 } log) return ErrorCode.None;
+                string lost = string.Join(',', log.Damage.Select(static range => $"{range.FirstOffset}..{range.EndOffset - 1}"));
+                repairs.AcceptLoss(partition);
+                auditor?.Record(AuditActions.TopicAcceptLoss, request.Topic, ($"{partition.Name} on broker {view.NodeId}", lost, null));
                 return ErrorCode.None;
             default:
                 return ErrorCode.InvalidRequest;

@@ -122,12 +122,14 @@ internal sealed class ActiveController(
     {
         ControllerWork[] waiting = [.. _waiting.Select(static one => one.Work).OfType<ControllerWork>()];
         _waiting.Clear();
+        foreach (ControllerWork work in waiting) work.Audit?.Invoke(false);
         return waiting;
     }
 
     private void Finish(Waiting committed, Lane lane)
     {
         foreach (string change in committed.Changes) log.MetadataChanged(change);
+        committed.Work?.Audit?.Invoke(true);
         committed.Work?.Finish(ErrorCode.None, lane, log);
     }
 

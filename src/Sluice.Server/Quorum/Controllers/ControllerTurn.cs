@@ -1,10 +1,15 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Audit;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Records;
 using Sluice.Metadata.Voters;
+using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Raft;
+using Sluice.Server.Audit;
+using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
 
 namespace Sluice.Server.Quorum.Controllers;
@@ -16,11 +21,14 @@ internal sealed class ControllerTurn
         $"The controller chooses the voters ({VoterRule.Setting}). Turn off controller.quorum.auto.join.enable on this node.";
 
     private readonly RaftNode _node;
+    private readonly AuditTrail? _audit;
+    private (ApiKey Api, Auditor? Auditor) _sender;
     private (RaftMessage Change, Action<ErrorCode, string?> Complete)? _voterChange;
 
     internal ControllerTurn(Controller controller, RaftNode node, MetadataServices services, Instant now, long nowMs)
     {
         _node = node;
+        _audit = services.Audit;
         Controller = controller;
         Random = services.Random;
         Now = now;
@@ -84,14 +92,43 @@ internal sealed class ControllerTurn
     internal bool TryChangeVoters(RaftDriver raft, Action respond, Lane lane)
     {
         if (_voterChange is not { } voters) return false;
+        VoterSet before = Voters;
         raft.Receive(voters.Change, -1, new RaftCaller(0, (reply, _, _) =>
         {
             voters.Complete((ErrorCode)reply.Error, (reply as RaftMessage.VoterReply)?.Reason);
+            AuditVoters(voters.Change, before, isCommitted: (ErrorCode)reply.Error == ErrorCode.None);
             respond();
         }), lane);
         return true;
     }
 
+    /// <summary>Names the client that the audit log shows for this decision.</summary>
+    public void AuditAs(ApiKey api, Caller caller, string? clientId) => _sender = (api, _audit?.AuditorOf(api, caller, clientId));
+
+    /// <summary>Describes a decision before the controller accepts it. Returns the value for <see cref="ControllerWork.Audit"/>.</summary>
+    internal Action<bool>? PrepareAudit(IReadOnlyList<MetadataRecord> records, MetadataImage next, short? kraftVersion)
+    {
+        if (_sender.Auditor is not { } auditor) return null;
+        List<AuditEvent> changes = new MetadataAudit(_sender.Api, Controller.Image, next).Describe(records);
+        if (kraftVersion is { } raised && raised != KRaftVersion)
+            changes.Add(new(AuditActions.FeatureUpdate, "kraft.version", [("level", $"{KRaftVersion}", $"{raised}")]));
+        return isCommitted => changes.ForEach(change => auditor.Record(change, isUncertain: !isCommitted));
+    }
+
     /// <summary>Describes the quorum, or returns null if this node does not lead it any more.</summary>
     public QuorumDescription? DescribeQuorum() => _node.Describe(Now, NowMs);
+
+    /// <summary>The voters change as soon as the record is appended, so a request that has timed out may still take effect.</summary>
+    private void AuditVoters(RaftMessage change, VoterSet before, bool isCommitted)
+    {
+        (int[] old, int[] now) = (IdsOf(before), IdsOf(Voters));
+        bool isAdded = change is RaftMessage.AddVoter;
+        foreach (int id in isAdded ? now.Except(old) : old.Except(now))
+        {
+            string action = isAdded ? AuditActions.VoterAdd : AuditActions.VoterRemove;
+            _sender.Auditor?.Record(new(action, $"{id}", [("voters", string.Join(',', old), string.Join(',', now))]), !isCommitted);
+        }
+
+        static int[] IdsOf(VoterSet voters) => [.. voters.All.ToArray().Select(static voter => voter.Key.Id).Order()];
+    }
 }

@@ -33,6 +33,9 @@ internal abstract class ControllerWork
     /// <summary>True unless a node has made the request for itself. Only the requests of clients are counted.</summary>
     internal bool IsFromClient => HeldBytes > 0;
 
+    /// <summary>Records what was appended for the request in the audit log. It is told whether that is known to be committed.</summary>
+    internal Action<bool>? Audit { get; set; }
+
     /// <summary>Called when the request is finished.</summary>
     internal Action? OnFinished { get; set; }
 

@@ -3,6 +3,7 @@ using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Protocol;
 using Sluice.Replication.Raft;
+using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Runtime;
 
@@ -29,6 +30,7 @@ internal sealed class RemoteController
     private readonly PeerSettings _clientSettings;
     private PeerConnection? _own;
     private PeerConnection? _forClients;
+    private PeerConnection? _forAudit;
     private int _leader = -1;
     private bool _isClosed;
     private Instant _nextWarning;
@@ -84,6 +86,9 @@ internal sealed class RemoteController
         _own = _forClients = null;
         own?.Abandon();
         forClients?.Abandon();
+        _forAudit?.Abandon();
+        _forAudit = null;
+        _services.Audit?.Exchange?.Wake();
     }
 
     /// <summary>Closes the connections.</summary>
@@ -92,6 +97,20 @@ internal sealed class RemoteController
         _isClosed = true;
         _own?.Close();
         _forClients?.Close();
+        _forAudit?.Close();
+        _services.Audit?.Exchange?.Stop();
+    }
+
+    /// <summary>Returns the audit log's own connection to the active controller, or null if no other node is known to be that.</summary>
+    public PeerConnection? ConnectForAudit()
+    {
+        int leader = _raft.LeaderId;
+        if (leader < 0 || leader == _services.Settings.NodeId || _services.Transport is not { } transport) return null;
+        if (_addresses.Find(leader) is not { } address) return null;
+        if (_forAudit is { } open && (open.Host, open.Port) == address) return open;
+        _forAudit?.Close();
+        PeerSettings settings = _ownSettings with { RequestTimeoutMs = AuditExchange.TimeoutMs };
+        return _forAudit = new PeerConnection(transport, _lane, address.Host, address.Port, settings, _services.Buffers);
     }
 
     private bool TrySend(ControllerWork work)

@@ -1,4 +1,5 @@
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Audit;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
@@ -28,6 +29,15 @@ internal sealed class GiveUpOperation(ShareLoop loop, RequestContext context, De
         if (_count == 0) OnStored(key, error);
     }
 
-    public void OnStored(PartitionKey key, ErrorCode error) =>
+    public void OnStored(PartitionKey key, ErrorCode error)
+    {
+        if (_count > 0)
+        {
+            DeleteShareGroupOffsetsRequestGiveUp asked = request.GiveUp;
+            string held = $"{_count} records in {asked.FirstOffset}..{asked.LastOffset}";
+            AuditEvent change = new(AuditActions.GroupGiveUpLetters, request.GroupId, [($"{asked.Topic}-{asked.Partition}", held, null)]);
+            loop.Delivery.View.AuditorOf(context)?.Record(change, isUncertain: error != ErrorCode.None);
+        }
         context.CloseIfFails(context.Respond, new DeleteShareGroupOffsetsResponse { ErrorCode = (short)error, GivenUpCount = _count });
+    }
 }

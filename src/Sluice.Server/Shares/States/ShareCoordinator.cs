@@ -55,7 +55,7 @@ internal sealed class ShareCoordinator(
 
     /// <summary>Carries out what a share group asks of its states. On the loop of the group's shard.</summary>
     public void Change(ShareStateChange change, ShardHost<GroupShard> host, ProcessorLoop loop) =>
-        new StateChangeRun(change, ClientOf(loop), host).Continue();
+        new StateChangeRun(change, ClientOf(loop), host, Services.Cluster()).Continue();
 
     /// <summary>Counts the result of a shard for the metrics, and returns it. Can be called from any lane.</summary>
     public ShareStateResult Count(StateRequest request, ShareStateResult result, ProcessorLoop loop, Instant start)

@@ -61,8 +61,9 @@ public sealed class GoldenMessageTests
     {
         var covered = GoldenVector.All.Select(vector => (vector.Name, vector.Version)).ToHashSet();
 
-        // Apache Kafka has no vitals. VitalsCodecTests has their bytes.
-        foreach (MessageInfo info in MessageCatalog.All.Where(info => info.Name != nameof(NodeVitals)))
+        // Apache Kafka has no vitals and no audit log. VitalsCodecTests and AuditStoreTests have their bytes.
+        string[] own = [nameof(NodeVitals), nameof(AuditRecord), nameof(AuditPage)];
+        foreach (MessageInfo info in MessageCatalog.All.Where(info => !own.Contains(info.Name)))
         {
             for (short version = info.LowestVersion; version <= info.HighestVersion; version++)
                 Assert.Contains((info.Name, version), covered);

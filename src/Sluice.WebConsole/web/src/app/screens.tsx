@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { AccessPage } from "../access/AccessPage";
+import { AuditPage } from "../audit/AuditPage";
 import { BalancePage } from "../brokers/BalancePage";
 import { BrokerPage } from "../brokers/BrokerPage";
 import { BrokersPage } from "../brokers/BrokersPage";
@@ -52,6 +53,7 @@ export const areas: Area[] = [
   { label: "Quorum", icon: "quorum", letter: "q", screens: { "/quorum": () => <QuorumPage /> } },
   { label: "Settings", icon: "settings", letter: "s", screens: { "/settings": () => <SettingsPage /> } },
   { label: "Access", icon: "access", letter: "a", screens: { "/access": () => <AccessPage /> } },
+  { label: "Audit log", icon: "audit", letter: "l", screens: { "/audit": () => <AuditPage /> } },
 ];
 
 export function findScreen(path: string): { area?: Area; screen: ReactNode } {

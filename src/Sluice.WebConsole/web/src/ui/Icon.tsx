@@ -8,6 +8,7 @@ const paths = {
   transactions: "M2 5h11M10 2l3 3-3 3M14 11H3M6 8l-3 3 3 3",
   settings: "M2 4h12M2 8h12M2 12h12M10 2.5v3M5 6.5v3M11 10.5v3",
   access: "M3 7h10v7H3zM5 7V5a3 3 0 016 0v2M8 10v1",
+  audit: "M3 2h10v12H3zM5.5 5h5M5.5 8h5M5.5 11h3",
   search: "M7 12A5 5 0 107 2a5 5 0 000 10zM11 11l3 3",
   copy: "M6 6h8v8H6zM3.5 10H2V2h8v1.5",
   terminal: "M2.5 4l4 4-4 4M8.5 12h5",

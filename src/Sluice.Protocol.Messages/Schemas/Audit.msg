@@ -1,0 +1,31 @@
+# Audit.msg — Sluice's audit log, in its file and inside DescribeCluster. Later releases may only add tagged fields.
+
+# one administrative change of one resource
+data AuditRecord v0 flexible v0+
+  NodeId          int32   # the node that made the change
+  RunId           int64   # differs for each start of that node
+  Sequence        int64   # from 1 in each run
+  TimeMs          int64
+  User            string
+  Address         string
+  ClientId        string
+  Action          string
+  Resource        string
+  IsUncertain     bool    # the node has not learnt whether the change was committed
+  OmittedChanges  int32
+  Changes         []Change
+    Name    string
+    Before  string?  =null
+    After   string?  =null
+
+data AuditPage v0 flexible v0+
+  Entries         []Entry
+    Data  bytes  # an AuditRecord
+  HasMore         bool
+  MissingUntilMs  int64     # entries up to this time may have been dropped; 0 if none was
+  Problems        []string  # for clients: why the log may be incomplete
+  Runs            []Run     # between nodes
+    NodeId        int32
+    RunId         int64
+    SenderHas     int64  # the last sequence
+    ReceiverHas   int64  # as far as the sender knows; the entries follow it

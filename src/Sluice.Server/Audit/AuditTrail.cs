@@ -1,0 +1,112 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Base;
+using Sluice.Metadata.Audit;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
+using Sluice.Server.Runtime;
+using Sluice.Server.Settings;
+
+namespace Sluice.Server.Audit;
+
+/// <summary>
+/// The audit log of administrative changes, as this node has it. Any lane may use it. It is kept in memory, so that no request waits for a
+/// disk: <see cref="AuditWriter"/> saves it, and <see cref="AuditExchange"/> copies it between the nodes.
+/// </summary>
+internal sealed class AuditTrail
+{
+    public const string EnableSetting = "sluice.audit.enable";
+    public const string MaxBytesSetting = "sluice.audit.max.bytes";
+
+    /// <summary>The log gets at most this fraction of a small node's memory.</summary>
+    private const int MemoryDivisor = 32;
+
+    private readonly Lock _gate = new();
+    private readonly AuditStore _store;
+    private readonly NodeSeams _seams;
+    private readonly int _nodeId;
+    private long _runId;
+    private long _sequence;
+
+    private AuditTrail(BrokerSettings settings, NodeSeams seams)
+    {
+        (_nodeId, _seams) = (settings.NodeId, seams);
+        _store = new AuditStore(Math.Min(settings.Long(MaxBytesSetting), seams.MemoryBytes / MemoryDivisor));
+        Writer = new AuditWriter(this, seams, $"{settings.Disk.MetadataLogDir}/{AuditFile.Name}");
+    }
+
+    public AuditWriter Writer { get; }
+
+    /// <summary>Is set before the node serves requests.</summary>
+    public AuditExchange? Exchange { get; set; }
+
+    /// <summary>Reads the node's file. Returns null if the audit log is turned off.</summary>
+    public static AuditTrail? Open(BrokerSettings settings, NodeSeams seams)
+    {
+        if (!seams.KeepsAuditLog || !settings.Boolean(EnableSetting)) return null;
+        var trail = new AuditTrail(settings, seams);
+        trail.Writer.Load(trail._store, Clock.NowMs(seams.Scheduler.Time));
+        return trail;
+    }
+
+    /// <summary>Returns null for an API whose changes are not administrative, such as the heartbeat of a broker.</summary>
+    public Auditor? AuditorOf(ApiKey api, Caller caller, string? clientId) =>
+        AuditedApis.Contains(api) ? new Auditor(this, caller, clientId ?? "") : null;
+
+    public void Record(Auditor sender, AuditEvent change, bool isUncertain)
+    {
+        AuditRecord record = StoredAuditEntry.CreateRecord(change);
+        (record.NodeId, record.TimeMs, record.IsUncertain) = (_nodeId, Clock.NowMs(_seams.Scheduler.Time), isUncertain);
+        record.User = StoredAuditEntry.Clip(sender.Caller.Principal.ToString());
+        record.Address = sender.Caller.Address.ToString();
+        record.ClientId = StoredAuditEntry.Clip(sender.ClientId);
+        lock (_gate)
+        {
+            if (_sequence == 0) _runId = _store.ChooseRunId(_nodeId, record.TimeMs);
+            (record.RunId, record.Sequence) = (_runId, ++_sequence);
+            _store.Add(StoredAuditEntry.Encode(record));
+        }
+        if (_seams.Log.IsEnabled(LogLevel.Information)) _seams.Log.Audited(record);
+        Writer.Wake();
+        Exchange?.Wake();
+    }
+
+    /// <inheritdoc cref="AuditStore.Merge"/>
+    public void Merge(AuditPage page)
+    {
+        lock (_gate)
+        {
+            _store.Merge(page);
+            if (!_store.HasUnsaved) return;
+        }
+        Writer.Wake();
+    }
+
+    /// <inheritdoc cref="AuditStore.CreatePageFor"/>
+    public AuditPage CreatePageFor(IReadOnlyList<AuditPageRun>? peer)
+    {
+        lock (_gate) return _store.CreatePageFor(peer);
+    }
+
+    /// <inheritdoc cref="AuditSearch.Find"/>
+    public AuditPage Find(DescribeClusterRequestAuditQuery query)
+    {
+        StoredAuditEntry[] entries;
+        long missingUntilMs;
+        lock (_gate) (entries, missingUntilMs) = ([.. _store.Entries], _store.MissingUntilMs);
+        AuditPage page = AuditSearch.Find(entries, query);
+        page.MissingUntilMs = missingUntilMs;
+        if (Writer.Problem is { } problem) page.Problems.Add($"Node {_nodeId} has its audit log only in memory: {problem}");
+        return page;
+    }
+
+    /// <summary>Returns what the file lacks, or null.</summary>
+    public (IEnumerable<byte[]> Frames, bool ReplacesFile)? TakeUnsaved(bool isFileInDoubt)
+    {
+        lock (_gate)
+        {
+            if (isFileInDoubt) _store.MarkAllUnsaved();
+            return _store.HasUnsaved ? _store.TakeUnsaved() : null;
+        }
+    }
+}

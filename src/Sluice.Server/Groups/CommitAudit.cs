@@ -1,0 +1,103 @@
+using Sluice.Base;
+using Sluice.Coordination.Groups;
+using Sluice.Coordination.Offsets;
+using Sluice.Coordination.Shards;
+using Sluice.Metadata.Audit;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
+
+namespace Sluice.Server.Groups;
+
+/// <summary>
+/// Tells offset resets from commits. The protocol doesn't: tools send OffsetCommit without a generation, and so do consumers with
+/// <c>assign()</c>. Any lane may use it.
+/// </summary>
+internal sealed class CommitAudit
+{
+    /// <summary>A connection that commits for a group again within this time is taken for its consumer.</summary>
+    private const int RegularMs = 10 * 60_000;
+
+    /// <summary>The mirror uses the admin client, but only follows the commits in another cluster.</summary>
+    private const string MirrorClientId = "sluice-mirror";
+
+    private const int MaxCommitters = 20_000;
+
+    private readonly Lock _gate = new();
+
+    /// <summary>By a hash of connection and group, so that long ids take no memory.</summary>
+    private readonly Dictionary<int, Instant> _lastCommits = [];
+
+    /// <summary>Notes the offsets before the shard decides. Returns what describes the change, or null for an ordinary commit.</summary>
+    public Func<OffsetCommitResponse, AuditEvent?>? Observe(
+        RequestContext context, OffsetCommitRequest request, GroupShard shard, IClusterView cluster)
+    {
+        int committer = HashCode.Combine(context.Connection, request.GroupId);
+        Instant now = context.ReceivedAt;
+        List<Move> moves = FindMoves(request, shard, cluster);
+        bool hadMembers = shard.TryFind(request.GroupId, out Group? group) && group.ProtocolType.Length > 0;
+        bool isTool = IsTool(request, context.ClientId);
+        return response =>
+        {
+            moves.RemoveAll(move => response.Topics[move.TopicIndex].Partitions[move.PartitionIndex].ErrorCode != 0);
+            if (moves.Count == 0) return null; // A refused attempt must not make the next one look regular.
+            bool isRegular = !isTool && Remember(committer, now);
+            moves.RemoveAll(static move => move.Before == move.Asked.CommittedOffset);
+            if (moves.Count == 0 || (isTool ? AuditActions.GroupReset : Judge(moves, isRegular, hadMembers)) is not { } action) return null;
+            return new AuditEvent(action, request.GroupId, moves.ConvertAll(
+                static move => GroupAudit.OffsetChange(move.Topic, move.Asked.PartitionIndex, move.Before, move.Asked.CommittedOffset)));
+        };
+    }
+
+    /// <summary>Sluice's admin client marks its resets, and that of Java has its name in the default client id.</summary>
+    private static bool IsTool(OffsetCommitRequest request, string clientId) =>
+        (request.IsReset && clientId != MirrorClientId) || clientId.Contains("adminclient", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Judges an unknown client by what it does. Returns the action, or null for a consumer's progress.</summary>
+    private static string? Judge(List<Move> moves, bool isRegular, bool hadMembers)
+    {
+        // A consumer takes the leader epoch from the records that it has read.
+        bool hasRead = moves.Exists(static move => move.Asked.CommittedLeaderEpoch >= 0);
+        bool rewinds = moves.Exists(static move => move.Asked.CommittedOffset < move.Before);
+
+        if (isRegular) return rewinds && !hasRead ? AuditActions.GroupReset : null;
+        if (rewinds || hadMembers) return AuditActions.GroupReset;
+        if (hasRead || moves.TrueForAll(static move => move.Before is null)) return null;
+
+        // A skip by a tool and the first commit of a restarted consumer look the same, so the old offsets are kept under a neutral name.
+        return AuditActions.GroupCommit;
+    }
+
+    private static List<Move> FindMoves(OffsetCommitRequest request, GroupShard shard, IClusterView cluster)
+    {
+        shard.Offsets.TryFind(request.GroupId, out GroupOffsets? offsets);
+        List<Move> moves = [];
+        for (int topicIndex = 0; topicIndex < request.Topics.Count; topicIndex++)
+        {
+            OffsetCommitRequestTopic named = request.Topics[topicIndex];
+            if ((named.TopicId.IsZero ? cluster.FindTopic(named.Name) : cluster.FindTopic(named.TopicId)) is not { } topic) continue;
+            for (int index = 0; index < named.Partitions.Count; index++)
+            {
+                OffsetCommitRequestPartition asked = named.Partitions[index];
+                CommittedOffset old = default;
+                bool exists = offsets?.TryFind(topic.Name, asked.PartitionIndex, out old) == true && old.BelongsTo(topic.Id);
+                moves.Add(new Move(topicIndex, index, topic.Name, asked, exists ? old.Offset : null));
+            }
+        }
+        return moves;
+    }
+
+    /// <summary>Returns true if the committer was seen recently.</summary>
+    private bool Remember(int committer, Instant now)
+    {
+        lock (_gate)
+        {
+            bool isKnown = _lastCommits.TryGetValue(committer, out Instant last);
+            if (!isKnown && _lastCommits.Count >= MaxCommitters) _lastCommits.Clear();
+            _lastCommits[committer] = now;
+            return isKnown && now < last.PlusMs(RegularMs);
+        }
+    }
+
+    /// <summary>The indexes are positions in the request, and thus in the response.</summary>
+    private readonly record struct Move(int TopicIndex, int PartitionIndex, string Topic, OffsetCommitRequestPartition Asked, long? Before);
+}

@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+using Sluice.Cli.Support;
+using Sluice.CliTests.Replay;
+using Xunit;
+
+namespace Sluice.CliTests.Commands;
+
+/// <summary><c>sluice audit</c> and <c>sluice group reset --undo</c>, with a node that has no setting for them.</summary>
+public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTests.OneNode>
+{
+    /// <summary>The name of the topic, and of the group.</summary>
+    private readonly string _name = $"t{Guid.NewGuid():N}";
+
+    [Fact]
+    public void The_log_says_who_deleted_a_topic_and_has_no_reads_writes_or_commits()
+    {
+        CreateTopic();
+        Run("consume NAME -g NAME -n 1");
+        Run("topic delete NAME --yes -X client.id=laptop");
+
+        Assert.Equal(["topic.create", "topic.delete"], Audit("NAME").Select(static entry => (string?)entry!["action"]));
+        JsonNode last = Assert.Single(Audit("--topic NAME --user ANONYMOUS --since 1d -n 1"))!;
+        Assert.Equal("User:ANONYMOUS laptop 1", $"{last["user"]} {last["clientId"]} {last["changes"]![0]!["before"]}");
+        Assert.All(["--user carol", "--until 1d", "--since 2999-01-01", "--action acl"], filter => Assert.Empty(Audit(filter)));
+    }
+
+    [Theory]
+    [InlineData("group")]
+    [InlineData("share-group")]
+    public void A_reset_and_a_deletion_are_undone(string kind)
+    {
+        CreateTopic();
+        Run($"{kind} reset NAME -t NAME --to 1 --yes");
+        Run($"{kind} reset NAME --to end --yes");
+
+        Run("group reset NAME --undo --dry-run");
+        Assert.Equal(3, ReadOffset());
+        Run("group reset NAME --undo --yes");
+        Assert.Equal(1, ReadOffset());
+
+        Run("group delete NAME --yes");
+        Run($"group reset NAME --undo --entry {Audit("-g NAME --action group.delete")[0]!["id"]} --yes");
+        Assert.Equal(1, ReadOffset(kind));
+
+        // Before that, the group had no offset.
+        Run("group reset NAME --undo --yes");
+        Assert.Null(ReadOffset());
+    }
+
+    [Fact]
+    public void Old_offsets_are_not_restored_outside_of_the_partition_or_into_a_new_topic()
+    {
+        CreateTopic();
+        Run("group reset NAME -t NAME --to 1 --yes");
+        Run("group reset NAME --to end --yes");
+        Run("topic trim NAME --before 2 --yes");
+        Assert.Contains("The nearest is 2", Run("group reset NAME --undo --yes").Error, StringComparison.Ordinal);
+        Assert.Equal(2, ReadOffset());
+
+        Run("topic delete NAME --yes");
+        CreateTopic();
+        Assert.Contains("deleted since", Run("group reset NAME --undo --yes", ExitCode.NotFound).Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("audit --action topic.remove", ExitCode.Usage, "topic.delete")]
+    [InlineData("audit -n 0", ExitCode.Usage, "at least 1")]
+    [InlineData("audit --since yesterday", ExitCode.Usage, "not a time")]
+    [InlineData("group reset NAME --undo --to end", ExitCode.Usage, "--undo")]
+    [InlineData("group reset NAME --undo", ExitCode.NotFound, "has no reset")]
+    public void A_mistake_is_explained(string line, int exitCode, string text) =>
+        Assert.Contains(text, Run(line, exitCode).Error, StringComparison.Ordinal);
+
+    private void CreateTopic()
+    {
+        Run("topic create NAME -p 1");
+        Run("produce NAME a b c");
+    }
+
+    private JsonArray Audit(string filter) => JsonNode.Parse(Run($"audit {filter} --json").Out)!.AsArray();
+
+    private long? ReadOffset(string kind = "group") =>
+        (long?)JsonNode.Parse(Run($"{kind} reset NAME -t NAME --to start --dry-run -o json").Out)![0]!["from"];
+
+    private ProgramResult Run(string line, int exitCode = ExitCode.Ok)
+    {
+        ProgramResult result = RunningCommand.Run($"{line.Replace("NAME", _name, StringComparison.Ordinal)} {node.Cluster.Flags}");
+        Assert.True(result.ExitCode == exitCode, result.ToString());
+        return result;
+    }
+
+    public sealed class OneNode : IDisposable
+    {
+        private const string States = "share.coordinator.state.topic";
+
+        internal RealCluster Cluster { get; } =
+            new(1, $"{States}.replication.factor=1", $"{States}.min.isr=1", $"{States}.num.partitions=1");
+
+        public void Dispose() => Cluster.Dispose();
+    }
+}
