@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection.Health;
@@ -38,6 +39,22 @@ public sealed class HealthReadingTests
 
         Assert.Contains(await direct.DescribeAllTopicsAsync(Token), static topic => topic.Name == "orders");
         Assert.Equal(brokers.Id, (await kafka.Admin.Through(brokers.Brokers[0]).DescribeFindingsAsync(Token)).Cluster.Id);
+    }
+
+    [Fact]
+    public async Task The_certificate_of_a_broker_that_reports_no_findings_is_read_from_the_handshake()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(static options => options.UseTls = true, Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        ClusterDescription brokers = await kafka.Admin.DescribeClusterAsync(Token);
+        var snapshot = new HealthSnapshot(brokers) { OlderBrokers = brokers.Brokers };
+
+        // The certificates of a test cluster last 36,500 days.
+        Assert.Empty((await LookAsync(afterDays: 36_470)).NodeFindings);
+        Assert.Equal("certificate-expiring", Assert.Single((await LookAsync(afterDays: 36_480)).NodeFindings).Kind);
+
+        Task<HealthSnapshot> LookAsync(int afterDays) =>
+            ShownCertificates.AddAsync(snapshot, kafka, cluster.Time.GetUtcNow().AddDays(afterDays), TimeSpan.FromMinutes(10), Token);
     }
 
     [Theory]

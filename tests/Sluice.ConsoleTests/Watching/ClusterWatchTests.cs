@@ -108,6 +108,19 @@ public sealed class ClusterWatchTests
     }
 
     [Fact]
+    public async Task A_topic_that_would_not_survive_the_loss_of_a_broker_is_shown_with_its_remedy()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders", 1, 1).Brokers = 2, Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        HealthSnapshot? snapshot = await new Reading(kafka.Admin, new StillClock(), Token).ReadHealthAsync(kafka.Admin);
+
+        FindingRow finding = Assert.Single(Health.Describe(snapshot!, now: 0).Findings, row => row.Kind == "partitions-need-node");
+
+        Assert.Equal("info", finding.Level);
+        Assert.EndsWith("--replicas 2'.", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_partition_without_a_leader_is_an_error()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);

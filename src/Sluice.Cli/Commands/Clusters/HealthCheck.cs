@@ -32,7 +32,7 @@ internal static class HealthCheck
         // A user who may not describe the cluster sees too little for "healthy".
         if (snapshot.QuorumRefusal is { IsAuthorizationFailure: true } refusal) throw Failures.Explain(refusal);
         if (chosen.Properties.Values.GetValueOrDefault("security.protocol")?.Contains("SSL", StringComparison.OrdinalIgnoreCase) == true)
-            snapshot = await ShownCertificates.AddAsync(snapshot, client, limit - time.GetElapsedTime(start), stop);
+            snapshot = await ShownCertificates.AddAsync(snapshot, client, time.GetUtcNow(), limit - time.GetElapsedTime(start), stop);
         return HealthJudge.Judge(snapshot);
     }
 

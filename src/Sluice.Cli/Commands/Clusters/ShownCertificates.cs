@@ -10,12 +10,14 @@ namespace Sluice.Cli.Commands.Clusters;
 internal static class ShownCertificates
 {
     /// <summary>Returns the snapshot with the findings that these brokers would report if they could.</summary>
-    public static async Task<HealthSnapshot> AddAsync(HealthSnapshot snapshot, KafkaClient client, TimeSpan limit, CancellationToken stop)
+    public static async Task<HealthSnapshot> AddAsync(
+        HealthSnapshot snapshot, KafkaClient client, DateTimeOffset now, TimeSpan limit, CancellationToken stop)
     {
         if (limit <= TimeSpan.Zero) return snapshot;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         deadline.CancelAfter(limit);
-        NodeFinding?[] findings = await Task.WhenAll(snapshot.OlderBrokers.Select(broker => JudgeAsync(client, broker, deadline.Token)));
+        NodeFinding?[] findings = await Task.WhenAll(
+            snapshot.OlderBrokers.Select(broker => JudgeAsync(client, broker, now.ToUnixTimeMilliseconds(), deadline.Token)));
         stop.ThrowIfCancellationRequested();
         var reports = snapshot.Reports.ToDictionary();
         foreach (NodeFinding found in findings.OfType<NodeFinding>())
@@ -23,7 +25,7 @@ internal static class ShownCertificates
         return snapshot with { Reports = reports };
     }
 
-    private static async Task<NodeFinding?> JudgeAsync(KafkaClient client, BrokerDescription broker, CancellationToken deadline)
+    private static async Task<NodeFinding?> JudgeAsync(KafkaClient client, BrokerDescription broker, long nowMs, CancellationToken deadline)
     {
         try
         {
@@ -34,7 +36,6 @@ internal static class ShownCertificates
                 Subject = PeerText.Quote(shown.Subject),
                 ExpiresAtMs = shown.ExpiresAt.ToUnixTimeMilliseconds(),
             };
-            long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
             if (!CertificateExpiry.IsDue(certificate.ExpiresAtMs, nowMs)) return null;
             return CertificateExpiry.Describe(broker.Id, certificate, nowMs);
         }
