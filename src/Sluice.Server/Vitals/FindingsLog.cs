@@ -12,6 +12,7 @@ internal sealed partial class FindingsLog(ILogger log)
     private const int RepeatMs = 24 * 60 * 60 * 1000;
 
     private readonly LogLimit _limit = new(lines: 30, periodMs: 60_000);
+    private readonly LogLimit _otherClusterLimit = new(lines: 1, periodMs: 60_000);
     private readonly Dictionary<(string Kind, int NodeId), Instant> _logged = [];
 
     public void Follow(IReadOnlyList<NodeFinding> findings, Instant now)
@@ -32,6 +33,17 @@ internal sealed partial class FindingsLog(ILogger log)
             Found(log, finding.Kind, finding.Cause, finding.Effect, finding.Remedy);
         }
     }
+
+    public void OnOtherCluster(int nodeId, string ownClusterId, Instant now)
+    {
+        if (_otherClusterLimit.TryTake(now, out _)) OtherCluster(log, nodeId, ownClusterId);
+    }
+
+    [LoggerMessage(9759, LogLevel.Warning,
+        "A node with the id {NodeId} is refused, because it belongs to another cluster than {ClusterId}. One of the two nodes is left from "
+        + "before a restore, or was restored from another backup or with other flags. Stop that node, and empty its data. Then restore it "
+        + "like the others, or let it join.")]
+    private static partial void OtherCluster(ILogger log, int nodeId, string clusterId);
 
     [LoggerMessage(9750, LogLevel.Warning, "Health: {Kind}. {Cause} {Effect} {Remedy}")]
     private static partial void Found(ILogger log, string kind, string cause, string effect, string remedy);

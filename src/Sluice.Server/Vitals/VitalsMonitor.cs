@@ -79,7 +79,12 @@ internal sealed class VitalsMonitor : ILaneOwner
         if (VitalsCodec.Decode(probe) is not { } vitals) return null;
 
         // After a restore, a node of the lost cluster has a valid certificate, and the id of one of ours.
-        if (vitals.ClusterId.Length > 0 && vitals.ClusterId != _services.View.Current.ClusterId) return new() { IsOtherCluster = true };
+        string clusterId = _services.View.Current.ClusterId;
+        if (vitals.ClusterId.Length > 0 && vitals.ClusterId != clusterId)
+        {
+            Lane.TryPost(lane => _log.OnOtherCluster(vitals.NodeId, clusterId, lane.Now));
+            return new DescribeClusterResponseProbe { IsOtherCluster = true };
+        }
         Lane.TryPost(_ => Add(vitals)); // If the mailbox is full, the next probe brings newer ones.
         MetadataImage image = _services.Metadata.Image;
         return new DescribeClusterResponseProbe

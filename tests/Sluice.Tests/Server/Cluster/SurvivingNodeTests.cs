@@ -45,6 +45,10 @@ public sealed class SurvivingNodeTests
     }
 
     [Fact]
+    public void The_log_names_it() => Assert.True(_cluster.RunUntil(
+        () => _cluster.Log.Lines.Any(static line => line.Contains("A node with the id 2 is refused", StringComparison.Ordinal))));
+
+    [Fact]
     public void Its_vitals_are_refused()
     {
         byte[] vitals = VitalsCodec.Encode(new NodeVitals { NodeId = 2, ClusterId = SteppedNode.ClusterId });
