@@ -99,6 +99,34 @@ console:
     annotations: {}
     tlsSecretName: ""
 
+# A CronJob that backs up the cluster. Backups contain credentials, and are not encrypted.
+backup:
+  # Either s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX, or a PersistentVolumeClaim of yours.
+  url: ""
+  claimName: ""
+  # For a url: a Secret with the key store.properties, which has sluice.remote.storage.*. Without it, the service account logs in.
+  storeSecretName: ""
+  # Such as "0 * * * *". Without it, only "kubectl create job NAME --from=cronjob/RELEASE-backup" makes a backup.
+  schedule: ""
+  # How many backups of this cluster stay. 0 keeps all.
+  keep: 48
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1Gi}
+
+# Lets a new installation begin with a backup. It is restored only if the volumes of all pods are empty.
+restore:
+  # A name such as 20260101T100000.000Z. It is a part of the cluster's id, and so is attempt. They can't change later.
+  backup: ""
+  # Raise it if this backup was restored before.
+  attempt: 1
+  # As for backup. All pods mount the claim. Empty both when the cluster runs.
+  url: ""
+  claimName: ""
+  storeSecretName: ""
+  # Sets retention.ms=-1 for all topics. Otherwise, records that have expired since the backup are soon deleted.
+  keepOldRecords: false
+
 # A Service for each broker, for clients outside of Kubernetes.
 external:
   enabled: false

@@ -8,7 +8,7 @@ namespace Sluice.OperationsTests.Kubernetes;
 public sealed class ChartNameTests
 {
     private const string Features = "{image: {repository: sluice}, controllers: {separate: true}, logins: {secretName: users}, "
-        + "external: {enabled: true}, racks: {enabled: true}, podMonitor: {enabled: true}, "
+        + "external: {enabled: true}, racks: {enabled: true}, podMonitor: {enabled: true}, backup: {claimName: backups}, "
         + "console: {enabled: true, url: 'https://example.com', ingress: {enabled: true}}}";
 
     public ChartNameTests() => Installed.Require("helm");

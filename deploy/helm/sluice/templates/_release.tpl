@@ -75,6 +75,21 @@ labels:
     {{- $_ := set $release "external" (dict "host" .host "port" ($isNodePort | ternary .firstNodePort .port) "portPerBroker" $isNodePort) }}
   {{- end }}
 {{- end }}
+{{- with .Values.restore }}
+  {{- $place := include "sluice.backups.place" . }}
+  {{- if .backup }}
+    {{- /* With another id, the cluster refuses the volumes of the lost one, and those that were restored from another backup. */}}
+    {{- $origin := printf "%s/%s/%d" $release.clusterId .backup (int (.attempt | default 1)) }}
+    {{- $_ := set $release "clusterId" ($origin | sha256sum | trunc 16 | b64enc | trimSuffix "==") }}
+    {{- $_ := set $release "restore" (dict
+      "backup" .backup
+      "place" $place
+      "storeConfig" (include "sluice.backups.storeConfig" .)
+      "keepOldRecords" (.keepOldRecords | default false)) }}
+  {{- else if $place }}
+    {{- fail "Set restore.backup to a name from 'sluice backup list', so that all pods restore the same backup." }}
+  {{- end }}
+{{- end }}
 {{- toPrettyJson $release }}
 {{- end }}
 

@@ -109,6 +109,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
             {{- include "sluice.mounts" $ | nindent 12 }}
+            {{- with $.Values.restore }}{{ include "sluice.backups.mounts" (list . true) | nindent 12 }}{{ end }}
             {{- with $.Values.pods.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         {{- include "sluice.volumes" (list $ false) | nindent 8 }}
@@ -120,6 +121,7 @@ spec:
               - serviceAccountToken: {path: token, expirationSeconds: 600}
               - configMap: {name: kube-root-ca.crt}
         {{- end }}
+        {{- with $.Values.restore }}{{ include "sluice.backups.volumes" (list . true) | nindent 8 }}{{ end }}
         {{- with $.Values.pods.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
     - apiVersion: v1

@@ -33,18 +33,25 @@ internal sealed partial class BackupPlace
     public IBackupFiles Open(CommandRun run)
     {
         string place = run.Get(_folder);
+        IBackupFiles files = Open(place, run.Get(_settings));
+        if (files is LocalBackupFiles) return files;
+        if (Directory.Exists(place)) run.Warn($"An earlier release took this URL for a folder. To use that folder, write ./{place}");
+        run.Terminal.Waits.For($"the store {files.Name}");
+        return files;
+    }
+
+    public static IBackupFiles Open(string place, string? settingsFile)
+    {
         if (place.Length == 0) throw CommandFailedException.Usage("The name of the folder is empty.");
         if (place is ['~', '/' or '\\', ..] && !Directory.Exists(place))
             throw CommandFailedException.Usage($"No shell has replaced the ~ in {place}. Write the whole path.");
         StoreAddress? address = Scheme().Match(place) is { Success: true } scheme ? Parse(place, scheme.Value) : null;
         if (address is null or { Kind: StoreKind.Folder })
         {
-            if (run.Get(_settings) is not null) throw CommandFailedException.Usage($"{_settings.Name} needs a URL of S3 or Azure.");
+            if (settingsFile is not null) throw CommandFailedException.Usage("--store-config needs a URL of S3 or Azure.");
             return new LocalBackupFiles(Path.GetFullPath(address?.Place ?? place));
         }
-        if (Directory.Exists(place)) run.Warn($"An earlier release took this URL for a folder. To use that folder, write ./{place}");
-        address = RemoteStoreSettings.Read(place, ReadSettings(run.Get(_settings)));
-        run.Terminal.Waits.For($"the store {address}");
+        address = RemoteStoreSettings.Read(place, ReadSettings(settingsFile));
         return new StoredBackupFiles(Machine.OpenCloudStore(address), address.ToString(), TimeProvider.System);
     }
 

@@ -13,7 +13,7 @@ namespace Sluice.Cli.Commands.Backups;
 internal sealed class BackupRestore : FriendlyCommand
 {
     private readonly BackupPlace _place;
-    private readonly Argument<string> _file = new("FILE") { Description = "The node's folder from 'cluster init', or a server.properties." };
+    private readonly Argument<string> _file = new("FILE") { Description = "The new node's folder, or its server.properties." };
     private readonly Option<string?> _backup = Text("--backup", "NAME", "Restores this backup, and not the newest.");
     private readonly Option<string?> _time = Text("--to-time", "TIME", "Restores the last backup up to a time, such as 2026-01-01T10:00.");
     private readonly Option<string?> _brokers = Text("--brokers", "IDS", "All brokers of the new cluster, if they differ from the old.");

@@ -29,7 +29,8 @@ internal static class ChartHooks
     public static int BeforeStop(string podName, string limit, Terminal terminal)
     {
         Pod pod = PodFiles.ReadRelease().FindPod(podName);
-        if (!File.Exists($"{PodFiles.Data}/meta.properties")) return ExitCode.Ok;
+        if (!File.Exists($"{PodFiles.Data}/meta.properties") || File.Exists($"{PodFiles.Data}/{VolumeRestore.MarkerName}"))
+            return ExitCode.Ok;
         return Run(terminal, "cluster", "may-stop", $"{pod.NodeId}", "--wait", "--timeout", limit);
     }
 
@@ -96,6 +97,12 @@ internal static class ChartHooks
                 }
             }
         }
+    }
+
+    public static int CreateBackup(string[] arguments, Terminal terminal)
+    {
+        SaveContext(PodFiles.ReadRelease(), terminal);
+        return Run(terminal, ["backup", "create", .. arguments, "-X", $"{ChosenCluster.TimeoutSetting}=60000"]);
     }
 
     public static int Test(Terminal terminal)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Base.Transports.Sockets;
+using Sluice.Cli.Commands.Backups;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Hosting.Kubernetes;
 using Sluice.Cli.Support.Terminals;
@@ -19,6 +20,7 @@ internal static class PodCommand
         ["before-stop", string limit] => ChartHooks.BeforeStop(Require("POD_NAME", terminal), limit, terminal),
         ["before-upgrade", string next] => ChartHooks.BeforeUpgradeAsync(ChartRelease.Parse(next), terminal).GetAwaiter().GetResult(),
         ["set-up"] => ChartHooks.SetUpAsync(terminal).GetAwaiter().GetResult(),
+        ["backup", .. string[] flags] => ChartHooks.CreateBackup(flags, terminal),
         ["test"] => ChartHooks.Test(terminal),
         _ => terminal.Fail("sluice image pod is for the Helm chart. Use a chart and an image of the same version."),
     };
@@ -33,13 +35,16 @@ internal static class PodCommand
         ServerProperties properties = ChartHooks.SaveContext(release, terminal).ForNode(pod, Require("MACHINE_ADDRESS", terminal), rack);
         using IDisposable? certificate = release.Tls ? PodFiles.FollowCertificate() : null;
         BrokerSettings settings = SettingsLoader.Load(properties, [], terminal);
+        var volume = new VolumeRestore(
+            settings, terminal, restore => BackupPlace.Open(restore.Place, restore.StoreConfig is "" ? null : restore.StoreConfig));
 
         // For a volume that is formatted, the tool only checks that it is the one of this cluster and node.
-        string? flag = File.Exists($"{PodFiles.Data}/meta.properties")
+        string? flag = File.Exists($"{PodFiles.Data}/meta.properties") && !volume.IsPending
             ? Founding.Join
-            : new EmptyVolume(pod).WaitAsync(terminal, () => signals.Signal != 0).GetAwaiter().GetResult();
+            : new EmptyVolume(pod, volume).WaitAsync(terminal, () => signals.Signal != 0).GetAwaiter().GetResult();
         if (flag is null) return ExitCode.Ok;
         StorageTool.Format(settings, [$"--cluster-id={release.ClusterId}", flag]);
+        volume.Commit();
         return new BrokerRun(signals, LogLevels.Choose(null, terminal.GetVariable), terminal).Run(settings);
     }
 

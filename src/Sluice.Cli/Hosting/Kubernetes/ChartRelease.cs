@@ -32,6 +32,9 @@ internal sealed record ChartRelease
     /// <summary>Null without access from outside.</summary>
     public ExternalAccess? External { get; init; }
 
+    /// <summary>Null for a cluster that began empty.</summary>
+    public ChartRestore? Restore { get; init; }
+
     public required Dictionary<string, string> Settings { get; init; }
 
     public required IReadOnlyList<ChartTopic> Topics { get; init; }
@@ -72,6 +75,11 @@ internal sealed record ChartRelease
     /// <summary>Throws if a roll can't lead to the next release.</summary>
     public void CheckUpgrade(ChartRelease next)
     {
+        if (next.ClusterId != ClusterId && (Restore ?? next.Restore) is not null)
+        {
+            throw Refuse($"restore.backup must stay \"{Restore?.Backup}\", and restore.attempt and clusterId as they are, because they "
+                + "make the cluster's id. To restore, uninstall, delete the pods' claims, and install again");
+        }
         if (next.ClusterId != ClusterId) throw Refuse($"clusterId must stay {ClusterId}, because the volumes belong to that cluster");
         if (next.SeparateControllers != SeparateControllers) throw Refuse("controllers.separate can't change: no voter would be left");
         if (next.Controllers < Controllers) throw Refuse($"controllers.replicas can't fall below {Controllers}: voters would be missing");
@@ -96,6 +104,13 @@ internal sealed record ChartLogins(string NodeUser, IReadOnlyList<string> SuperU
 /// <param name="Port">The port of the first broker.</param>
 /// <param name="PortPerBroker">True if each broker has the next port.</param>
 internal sealed record ExternalAccess(string Host, int Port, bool PortPerBroker);
+
+/// <summary>The backup with which a cluster begins.</summary>
+/// <param name="Backup">Its name.</param>
+/// <param name="Place">A folder or a URL. It is empty once the operator has ended the restore.</param>
+/// <param name="StoreConfig">The file with the settings for the URL, or empty.</param>
+/// <param name="KeepOldRecords">True to turn off the retention by time.</param>
+internal sealed record ChartRestore(string Backup, string Place, string StoreConfig, bool KeepOldRecords);
 
 /// <summary>A topic that is created unless it exists.</summary>
 internal sealed record ChartTopic(string Name, int Partitions, short ReplicationFactor, Dictionary<string, string> Settings);

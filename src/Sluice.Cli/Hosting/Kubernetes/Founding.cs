@@ -31,9 +31,9 @@ internal static class Founding
 
     /// <summary>Returns the pods whose answers count.</summary>
     public static IEnumerable<Pod> ListAsked(ChartRelease release, Pod self) =>
-        release.ListPods().Where(pod => pod != self && (pod.IsController || IsFounder(release, self)));
+        release.ListPods().Where(pod => pod != self && (pod.IsController || IsFounder(release, self) || release.Restore is not null));
 
-    private static bool IsFounder(ChartRelease release, Pod pod) => pod == release.ListPods().First();
+    public static bool IsFounder(ChartRelease release, Pod pod) => pod == release.ListPods().First();
 }
 
 /// <summary>What another pod says about itself.</summary>
