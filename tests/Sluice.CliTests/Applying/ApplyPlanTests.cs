@@ -36,6 +36,7 @@ public sealed class ApplyPlanTests
     [InlineData("topics:\n  a: {}\n\0  b: {}", 3, "zero byte")]
     [InlineData("topics:\n  a:\n    partitions: 1\n   replicas: 1\n  b: {}\n", 4, "not valid YAML")]
     [InlineData("topics:\n  a:\n    partitions: 1\n     replicas: 1\n  b: {}\n", 4, "not valid YAML")]
+    [InlineData("settings:\n  log.retention.ms:\u00A01d", 2, "no-break space")]
     [InlineData("topics: {}\n---\nacls: []", 3, "second document")]
     [InlineData("topics: &a\n  b: *a", 2, "no anchor")]
     [InlineData("acls: [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]", 1, "nested")]

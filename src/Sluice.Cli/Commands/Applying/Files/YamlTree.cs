@@ -78,6 +78,8 @@ internal sealed class YamlTree
 
         if (start is not NodeEvent node) throw value.Refuse("This is not valid YAML. A value is missing.");
         if (!node.Tag.IsEmpty && node.Tag.Value != "tag:yaml.org,2002:str") throw value.Refuse($"The tag {node.Tag} is not supported.");
+        if (node is Scalar { Style: ScalarStyle.Plain } plain && plain.Value.Contains('\u00A0', StringComparison.Ordinal))
+            throw value.Refuse("This has a no-break space, perhaps from a web page. Replace it with an ordinary one.");
         value = node switch
         {
             Scalar { Style: ScalarStyle.Plain, Tag.IsEmpty: true, Value: "" or "~" or "null" or "Null" or "NULL" } => value,
