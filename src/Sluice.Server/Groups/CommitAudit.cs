@@ -14,18 +14,21 @@ namespace Sluice.Server.Groups;
 /// </summary>
 internal sealed class CommitAudit
 {
-    /// <summary>A connection that commits for a group again within this time is taken for its consumer.</summary>
+    /// <summary>Commits of one connection for one group are in a row if they are at most this far apart.</summary>
     private const int RegularMs = 10 * 60_000;
 
     /// <summary>The mirror uses the admin client, but only follows the commits in another cluster.</summary>
     private const string MirrorClientId = "sluice-mirror";
+
+    /// <summary>A web UI keeps its connection, and its user may try several resets in a row.</summary>
+    private const int MaxResetsInRow = 5;
 
     private const int MaxCommitters = 20_000;
 
     private readonly Lock _gate = new();
 
     /// <summary>By a hash of connection and group, so that long ids take no memory.</summary>
-    private readonly Dictionary<int, Instant> _lastCommits = [];
+    private readonly Dictionary<int, (Instant Time, int InRow)> _lastCommits = [];
 
     /// <summary>Notes the offsets before the shard decides. Returns what describes the change, or null for an ordinary commit.</summary>
     public Func<OffsetCommitResponse, AuditEvent?>? Observe(
@@ -40,9 +43,9 @@ internal sealed class CommitAudit
         {
             moves.RemoveAll(move => response.Topics[move.TopicIndex].Partitions[move.PartitionIndex].ErrorCode != 0);
             if (moves.Count == 0) return null; // A refused attempt must not make the next one look regular.
-            bool isRegular = !isTool && Remember(committer, now);
+            int inRow = isTool ? 1 : CountInRow(committer, now);
             moves.RemoveAll(static move => move.Before == move.Asked.CommittedOffset);
-            if (moves.Count == 0 || (isTool ? AuditActions.GroupReset : Judge(moves, isRegular, hadMembers)) is not { } action) return null;
+            if (moves.Count == 0 || (isTool ? AuditActions.GroupReset : Judge(moves, inRow, hadMembers)) is not { } action) return null;
             return new AuditEvent(action, request.GroupId, moves.ConvertAll(
                 static move => GroupAudit.OffsetChange(move.Topic, move.Asked.PartitionIndex, move.Before, move.Asked.CommittedOffset)));
         };
@@ -53,15 +56,16 @@ internal sealed class CommitAudit
         (request.IsReset && clientId != MirrorClientId) || clientId.Contains("adminclient", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Judges an unknown client by what it does. Returns the action, or null for a consumer's progress.</summary>
-    private static string? Judge(List<Move> moves, bool isRegular, bool hadMembers)
+    private static string? Judge(List<Move> moves, int inRow, bool hadMembers)
     {
         // A consumer takes the leader epoch from the records that it has read.
         bool hasRead = moves.Exists(static move => move.Asked.CommittedLeaderEpoch >= 0);
         bool rewinds = moves.Exists(static move => move.Asked.CommittedOffset < move.Before);
 
-        if (isRegular) return rewinds && !hasRead ? AuditActions.GroupReset : null;
-        if (rewinds || hadMembers) return AuditActions.GroupReset;
-        if (hasRead || moves.TrueForAll(static move => move.Before is null)) return null;
+        if (rewinds) return inRow == 1 || !hasRead ? AuditActions.GroupReset : null;
+        if (hadMembers && !hasRead) return inRow <= MaxResetsInRow ? AuditActions.GroupReset : null;
+        if (inRow > 1 || moves.TrueForAll(static move => move.Before is null)) return null;
+        if (hasRead && !hadMembers) return null;
 
         // A skip by a tool and the first commit of a restarted consumer look the same, so the old offsets are kept under a neutral name.
         return AuditActions.GroupCommit;
@@ -86,15 +90,16 @@ internal sealed class CommitAudit
         return moves;
     }
 
-    /// <summary>Returns true if the committer was seen recently.</summary>
-    private bool Remember(int committer, Instant now)
+    /// <summary>Counts the commits without a long pause between them, up to one more than can be resets.</summary>
+    private int CountInRow(int committer, Instant now)
     {
         lock (_gate)
         {
-            bool isKnown = _lastCommits.TryGetValue(committer, out Instant last);
+            bool isKnown = _lastCommits.TryGetValue(committer, out var last);
             if (!isKnown && _lastCommits.Count >= MaxCommitters) _lastCommits.Clear();
-            _lastCommits[committer] = now;
-            return isKnown && now < last.PlusMs(RegularMs);
+            int inRow = isKnown && now < last.Time.PlusMs(RegularMs) ? Math.Min(last.InRow, MaxResetsInRow) + 1 : 1;
+            _lastCommits[committer] = (now, inRow);
+            return inRow;
         }
     }
 

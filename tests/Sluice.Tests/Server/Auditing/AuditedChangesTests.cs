@@ -198,12 +198,13 @@ public sealed class AuditedChangesTests
         Commit(_carol, 4);
         var deletion = new OffsetDeleteRequest { GroupId = "g", Topics = [new() { Name = "t", Partitions = [new()] }] };
         _carol.Call<OffsetDeleteResponse>(ApiKey.OffsetDelete, 0, deletion);
-        Commit(_carol, 5);
+        for (int offset = 5; offset <= 20; offset++) Commit(_carol, offset); // Only the first five in a row can be resets.
         _carol.Call<DeleteGroupsResponse>(ApiKey.DeleteGroups, 2, new DeleteGroupsRequest { GroupsNames = ["g", "missing"] });
 
         AssertNew(
             $"group.remove-members g: {removed} billing/{_carol.ReadAudit().Records()[0].Address}>", "group.reset g: t-0 >4",
-            "group.delete-offsets g: t-0 4>", "group.delete g: type Classic>, t-0 5>");
+            "group.delete-offsets g: t-0 4>", "group.reset g: t-0 >5", "group.reset g: t-0 5>6", "group.reset g: t-0 6>7",
+            "group.reset g: t-0 7>8", "group.delete g: type Classic>, t-0 20>");
 
         string Join() => member.Call<JoinGroupResponse>(ApiKey.JoinGroup, 3, new JoinGroupRequest
         {
