@@ -20,6 +20,7 @@ internal static class Areas
     {
         OverviewApi.Map(routes);
         TopicsApi.Map(routes);
+        DeletedTopicsApi.Map(routes);
         MessagesApi.Map(routes);
         SchemasApi.Map(routes);
         GroupsApi.Map(routes);

@@ -23,6 +23,7 @@ replicationFactor: 3
 # Lines of server.properties for all nodes, such as log.retention.hours: 72. A change restarts the pods, one after the other.
 settings:
   sluice.balance.enable: true
+  sluice.deleted.topic.retention.ms: "21600000"
 
 # Topics that are created unless they exist, such as {name: orders, partitions: 12, settings: {cleanup.policy: compact}}.
 topics: []

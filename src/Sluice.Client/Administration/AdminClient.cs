@@ -4,6 +4,7 @@ namespace Sluice.Administration;
 internal sealed class AdminClient : SecurityAdminClient, IAdminClient
 {
     private readonly TopicAdmin _topics;
+    private readonly DeletedTopicAdmin _deletedTopics;
     private readonly PartitionAdmin _partitions;
     private readonly ReplicaAdmin _replicas;
     private readonly LogDirectoryAdmin _directories;
@@ -23,6 +24,7 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     public AdminClient(AdminCalls calls, AdminRequests requests) : base(calls, requests)
     {
         _topics = new TopicAdmin(calls, requests);
+        _deletedTopics = new DeletedTopicAdmin(calls, requests, this);
         _partitions = new PartitionAdmin(calls, requests);
         _replicas = new ReplicaAdmin(calls, requests);
         _directories = new LogDirectoryAdmin(calls, requests);
@@ -58,6 +60,14 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
 
     public Task<IReadOnlyList<AdminResult<string>>> DeleteTopicsAsync(IEnumerable<string> names, CancellationToken cancellationToken) =>
         _topics.DeleteTopicsAsync(names, cancellationToken);
+
+    public Task<DeletedTopicList> ListDeletedTopicsAsync(CancellationToken cancellationToken) =>
+        _deletedTopics.ListDeletedTopicsAsync(cancellationToken);
+
+    public Task RestoreTopicAsync(Uuid id, string name, bool acceptLoss, CancellationToken cancellationToken) =>
+        _deletedTopics.RestoreTopicAsync(id, name, acceptLoss, cancellationToken);
+
+    public Task PurgeTopicAsync(Uuid id, CancellationToken cancellationToken) => _deletedTopics.PurgeTopicAsync(id, cancellationToken);
 
     public Task<IReadOnlyList<string>> ListTopicsAsync(bool includeInternal, CancellationToken cancellationToken) =>
         _topics.ListTopicsAsync(includeInternal, cancellationToken);

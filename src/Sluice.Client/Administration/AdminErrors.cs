@@ -88,6 +88,13 @@ internal static class AdminErrors
         "SLU4006",
         $"The topic \"{topic}\" exists, but it has only {count} partitions instead of {wanted}. CreatePartitionsAsync adds some."));
 
+    public static Error RestoredButNotServed(string topic) => new(
+        ErrorCode.LeaderNotAvailable,
+        "SLU4060",
+        $"The topic \"{topic}\" exists again, but some partitions don't serve all their records yet. They may lack a leader or "
+            + "min.insync.replicas. Check the cluster's health, and the logs of the brokers.",
+        IsRetriable: true);
+
     public static Error PerhapsCreated(string topic) => new(
         ErrorCode.TopicAlreadyExists,
         "SLU4010",

@@ -6,7 +6,7 @@ namespace Sluice.Coordination.Offsets;
 
 /// <summary>
 /// Deletes expired offsets and groups that have neither offsets nor members, from time to time, and the offsets of deleted topics at once.
-/// Share groups stay until they are deleted.
+/// Share groups stay until they are deleted. The offsets of a topic that can be restored are moved instead (<see cref="KeptOffsets"/>).
 /// Only timers do it, because the host fires a timer again if the deletions could not be written.
 /// </summary>
 internal sealed class OffsetCleaner
@@ -22,11 +22,15 @@ internal sealed class OffsetCleaner
     /// <summary>The most records that delete a group without members. Each has the group's id.</summary>
     private const int RecordsPerGroup = 3;
 
+    private const int MoveRetryMs = 1_000;
+
     private readonly GroupShard _shard;
     private readonly OffsetStore _store;
     private readonly ShardTimer _expiry;
     private readonly ShardTimer _topicDeletion;
     private readonly ExpiryClock _clock = new();
+    private readonly HashSet<Uuid> _parkedTopics = [];
+    private bool _mustMoveAgain;
 
     public OffsetCleaner(GroupShard shard, OffsetStore store)
     {
@@ -40,16 +44,23 @@ internal sealed class OffsetCleaner
     /// The offsets of topics that do not exist now stay until they expire. The metadata may be older than they are, for example from a
     /// backup, and the topics may come back. Only offsets without a topic id must go, because they would count for a new topic.
     /// </summary>
-    public void OnLoaded(Decision decision)
+    public void OnLoaded(Decision decision, bool hasKeptOffsets)
     {
         SetNextCheck(decision);
-        if (_store.Topics.RemoveWhere(topic => decision.Cluster.FindTopic(topic) is null) > 0)
+        if (_store.Topics.RemoveWhere(topic => decision.Cluster.FindTopic(topic) is null) > 0 || hasKeptOffsets)
             _shard.Timers.Set(_topicDeletion, decision.Now);
     }
 
     public void OnClusterChanged(Decision decision)
     {
         if (_store.Topics.Any(topic => decision.Cluster.FindTopic(topic) is null)) _shard.Timers.Set(_topicDeletion, decision.Now);
+    }
+
+    /// <summary>Moves offsets if their topic was restored or purged, or was deleted and has a successor already.</summary>
+    public void OnKeptTopicsChanged(bool wasTopicDeleted, Decision decision)
+    {
+        if (_parkedTopics.RemoveWhere(id => decision.Cluster.FindKeptTopic(id) is null) > 0 || wasTopicDeleted)
+            _shard.Timers.Set(_topicDeletion, decision.Now);
     }
 
     private void SetNextCheck(Decision decision)
@@ -75,6 +86,7 @@ internal sealed class OffsetCleaner
     private bool Clean(ShardTimer timer, Decision decision, bool onlyDeletedTopics)
     {
         int room = Math.Min(MaxBatchLength, decision.Cluster.SettingsOf("").MaxMessageBytes / MaxBytesPerCharacter);
+        _mustMoveAgain = false;
         foreach (Group group in _shard.Groups)
         {
             bool isUnused = DeleteOffsets(group, decision, onlyDeletedTopics, ref room, out int expired);
@@ -88,6 +100,7 @@ internal sealed class OffsetCleaner
             decision.Then(() => _shard.Timers.Set(timer, decision.Now));
             return false;
         }
+        if (_mustMoveAgain) decision.Then(() => _shard.Timers.Set(_topicDeletion, decision.Now.PlusMs(MoveRetryMs)));
         decision.Then(() => _store.Topics.RemoveWhere(topic => decision.Cluster.FindTopic(topic) is null));
         return true;
     }
@@ -107,8 +120,14 @@ internal sealed class OffsetCleaner
             bool? isSubscribed = null;
             foreach (ref readonly CommittedOffset offset in topic.Offsets)
             {
+                if (offset.TopicId != info?.Id && KeptOffsets.FindHome(offset.TopicId, decision.Cluster) is { } home)
+                {
+                    isUnused = false;
+                    if (!Keep(new OffsetKey(group.Id, topic.Topic, offset.Partition), in offset, home, decision, ref room)) return false;
+                    continue;
+                }
                 bool isDeleted = info is null
-                    ? offset.TopicId.IsZero || _store.Topics.Contains(topic.Topic)
+                    ? offset.TopicId.IsZero || _store.Topics.Contains(topic.Topic) || KeptOffsets.IsParked(topic.Topic, in offset)
                     : !offset.BelongsTo(info.Id);
                 if (!isDeleted && (onlyDeletedTopics || !IsExpired(group, in offset, retentionMs, nowMs)
                     || (isSubscribed ??= (subscriptions ??= group.ReadSubscriptions())(topic.Topic))
@@ -124,6 +143,19 @@ internal sealed class OffsetCleaner
             }
         }
         return isUnused;
+    }
+
+    /// <summary>Returns false if the batch has no room to move the offset.</summary>
+    private bool Keep(in OffsetKey key, in CommittedOffset offset, string home, Decision decision, ref int room)
+    {
+        _parkedTopics.Add(offset.TopicId);
+        if (home == key.Topic) return true;
+        int roomLeft = room - (2 * (key.Group.Length + RecordOverhead)) - key.Topic.Length - home.Length - offset.Metadata.Length;
+        int written = decision.Records.Count;
+        bool fits = roomLeft >= 0 || written == 0;
+        if (fits) _mustMoveAgain |= !KeptOffsets.TryMove(_store, in key, in offset, home, decision);
+        if (!fits || decision.Records.Count > written) room = roomLeft;
+        return fits;
     }
 
     private static bool IsExpired(Group group, in CommittedOffset offset, long retentionMs, long nowMs) => offset.ExpireTimestampMs >= 0

@@ -55,8 +55,7 @@ internal sealed class OffsetLookup(
     private OffsetFetchResponseGroupTopicPartition Fetch(TopicInfo topic, int partition)
     {
         if (_unstable?.Contains((topic.Name, partition)) == true) return None(partition, ErrorCode.UnstableOffsetCommit);
-        if (_offsets is null || !_offsets.TryFind(topic.Name, partition, out CommittedOffset offset) || !offset.BelongsTo(topic.Id))
-            return None(partition, ErrorCode.None);
+        if (!TryFind(topic, partition, out CommittedOffset offset)) return None(partition, ErrorCode.None);
         return new()
         {
             PartitionIndex = partition,
@@ -66,6 +65,17 @@ internal sealed class OffsetLookup(
             // A small request could get long metadata very often.
             Metadata = offset.Metadata.Length == 0 || _found.Add((topic.Name, partition)) ? offset.Metadata : "",
         };
+    }
+
+    private bool TryFind(TopicInfo topic, int partition, out CommittedOffset offset)
+    {
+        offset = default;
+        if (_offsets is null) return false;
+        if (_offsets.TryFind(topic.Name, partition, out offset) && offset.BelongsTo(topic.Id)) return true;
+
+        // A consumer may ask before the offsets have moved back, and would then reset its position.
+        return topic.IsRestored && (uint)partition < topic.PartitionCount
+            && KeptOffsets.FindLatest(_offsets, topic.Id, partition, out offset) is not null;
     }
 
     private static OffsetFetchResponseGroupTopicPartition None(int partition, ErrorCode error) => new()

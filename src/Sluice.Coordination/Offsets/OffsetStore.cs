@@ -173,18 +173,25 @@ public sealed class OffsetStore
     internal void OnLoaded(Decision decision)
     {
         Pending.CountIn(_shard.PendingMemory);
+        bool hasKeptOffsets = false;
         foreach ((string id, GroupOffsets group) in _groups)
         {
             if (!_shard.TryFind(id, out _)) _shard.Classic.CreateSimple(id); // otherwise nobody could see or delete its offsets
             foreach (TopicOffsets topic in group.Topics)
             {
-                if (decision.Cluster.FindTopic(topic.Topic) is { } info) topic.OnLoaded(info);
+                if (decision.Cluster.FindTopic(topic.Topic) is not { } info) continue;
+                topic.OnLoaded(info);
+                foreach (ref readonly CommittedOffset offset in topic.Offsets)
+                    hasKeptOffsets |= offset.TopicId != info.Id && decision.Cluster.FindLiveOrKept(offset.TopicId) is not null;
             }
         }
-        _cleaner.OnLoaded(decision);
+        _cleaner.OnLoaded(decision, hasKeptOffsets);
     }
 
     internal void OnClusterChanged(Decision decision) => _cleaner.OnClusterChanged(decision);
+
+    internal void OnKeptTopicsChanged(IEnumerable<string> deletedTopics, Decision decision) =>
+        _cleaner.OnKeptTopicsChanged(deletedTopics.Any(Topics.Contains), decision);
 
     private void Set(in OffsetKey key, in CommittedOffset offset)
     {

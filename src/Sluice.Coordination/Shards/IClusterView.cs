@@ -20,6 +20,9 @@ public interface IClusterView
     /// <summary>Returns the topic with this id, or null.</summary>
     TopicInfo? FindTopic(Uuid id);
 
+    /// <summary>Returns the deleted topic with this id if it can still be restored, and otherwise null.</summary>
+    TopicInfo? FindKeptTopic(Uuid id) => null;
+
     /// <summary>The settings of a group: those of the brokers, changed by those of the group. An empty id means no group.</summary>
     GroupSettings SettingsOf(string group);
 }

@@ -12,6 +12,9 @@ public sealed record TopicInfo(Uuid Id, string Name, int PartitionCount, Func<in
     /// <summary>Returns the current leader epoch of a partition.</summary>
     public Func<int, int> LeaderEpochOf { get; init; } = static _ => int.MaxValue;
 
+    /// <summary>True if the topic was deleted and restored, so that offsets of it may still be stored under other names.</summary>
+    internal bool IsRestored { get; init; }
+
     /// <summary>The hash of all this, once a group has needed it.</summary>
     internal StrongBox<ulong>? Hash { get; set; }
 }

@@ -41,7 +41,7 @@ internal readonly struct ShareGroupRecords(string group, Decision decision)
                 new ShareGroupCurrentMemberAssignmentValueTopicPartitions { TopicId = id, Partitions = partitions }),
         });
 
-    /// <summary>Deleted topics are left out. The share coordinators delete their states without being asked.</summary>
+    /// <summary>Topics that are gone are left out. The share coordinators delete their states without being asked.</summary>
     public void WriteStored(StoredPartitions stored) => Write(
         ShareGroupStatePartitionMetadataKey.RecordType,
         new ShareGroupStatePartitionMetadataKey { GroupId = group },
@@ -51,7 +51,7 @@ internal readonly struct ShareGroupRecords(string group, Decision decision)
             InitializedTopics = Name(stored.Initialized, decision.Cluster),
             DeletingTopics =
             [
-                .. stored.Deleting.Select(decision.Cluster.FindTopic).OfType<TopicInfo>().Select(static topic =>
+                .. stored.Deleting.Select(decision.Cluster.FindLiveOrKept).OfType<TopicInfo>().Select(static topic =>
                     new ShareGroupStatePartitionMetadataValueDeletingTopic { TopicId = topic.Id, TopicName = topic.Name }),
             ],
         });
@@ -72,7 +72,7 @@ internal readonly struct ShareGroupRecords(string group, Decision decision)
     }
 
     private static List<ShareGroupStatePartitionMetadataValueTopicPartitionsInfo> Name(PartitionSet partitions, IClusterView cluster) =>
-        partitions.ConvertTopics((id, numbers, _) => cluster.FindTopic(id) is { } topic
+        partitions.ConvertTopics((id, numbers, _) => cluster.FindLiveOrKept(id) is { } topic
             ? new ShareGroupStatePartitionMetadataValueTopicPartitionsInfo { TopicId = id, TopicName = topic.Name, Partitions = numbers }
             : null);
 

@@ -155,7 +155,7 @@ public sealed class ShareOffsets(GroupShard shard)
     private void Delete(
         ShareGroup group, HashSet<Uuid> topics, PendingRequest to, Decision decision, Action<Dictionary<Uuid, ErrorCode>, Decision> then)
     {
-        PartitionSet partitions = StoredPartitions.PartitionsOf(topics.Select(decision.Cluster.FindTopic));
+        PartitionSet partitions = StoredPartitions.PartitionsOf(topics.Select(decision.Cluster.FindLiveOrKept));
         if (partitions.Count == 0)
         {
             then([], decision);
@@ -169,7 +169,7 @@ public sealed class ShareOffsets(GroupShard shard)
                 Dictionary<Uuid, ErrorCode> failed = [];
                 foreach ((AssignedPartition partition, ErrorCode error) in failures)
                 {
-                    if (next.Cluster.FindTopic(partition.TopicId) is not null) failed[partition.TopicId] = error;
+                    if (next.Cluster.FindLiveOrKept(partition.TopicId) is not null) failed[partition.TopicId] = error;
                 }
                 new ShareGroupRecords(group.Id, next).WriteStored(group.Stored.EndDeleting(topics.Except(failed.Keys)));
                 then(failed, next);

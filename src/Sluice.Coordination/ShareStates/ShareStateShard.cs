@@ -108,7 +108,7 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
     private static ShareStateResult? CheckPartition(ShareKey key, Decision decision)
     {
         if (key.Partition < 0) return ShareStateResult.Failure(ErrorCode.InvalidRequest, "The partition must not be negative.");
-        return key.Partition < decision.Cluster.FindTopic(key.TopicId)?.PartitionCount
+        return key.Partition < decision.Cluster.FindLiveOrKept(key.TopicId)?.PartitionCount
             ? null
             : ShareStateResult.Failure(ErrorCode.UnknownTopicOrPartition);
     }

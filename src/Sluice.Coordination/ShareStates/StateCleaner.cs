@@ -40,7 +40,7 @@ internal sealed class StateCleaner
     private void DeleteNext(Decision decision)
     {
         if (!_host.IsCurrent(decision.Cluster)) return; // The next view starts the timer again.
-        if (_toDelete.Count == 0) _toDelete = new(_states.Keys.Where(key => decision.Cluster.FindTopic(key.TopicId) is null));
+        if (_toDelete.Count == 0) _toDelete = new(_states.Keys.Where(key => decision.Cluster.FindLiveOrKept(key.TopicId) is null));
         if (!_toDelete.TryPeek(out ShareKey next)) return;
         decision.Write(StoredState.Tombstone(next));
         ThenTakeNext(_toDelete, _topicTimer, decision);

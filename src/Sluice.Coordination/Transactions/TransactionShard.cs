@@ -44,7 +44,9 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
             if (transaction is null) _transactions.Add(id, transaction = new Transaction(id, state));
             transaction.State = state;
             if (state.Status is TransactionStatus.Empty or TransactionStatus.Ongoing) transaction.AwaitsSuccessor = false;
-            transaction.End = state.IsEnding ? new(id, new(state.Producer, state.IsCommit, state.Version), state.Partitions) : null;
+            transaction.End = state.IsEnding
+                ? new(id, new(state.Producer, state.IsCommit, state.Version), state.Partitions) { BeganAtMs = state.StartedMs }
+                : null;
             _counted?.Add(transaction);
         }
         else if (transaction is not null)

@@ -52,6 +52,15 @@ internal sealed class MetadataAudit(ApiKey api, MetadataImage before, MetadataIm
     {
         switch (record)
         {
+            case TopicRecord { RestoredPartitions: not null } restored:
+                Compare(AuditActions.TopicRestore, restored.Name, "name", before.KeptTopics.Find(restored.TopicId)?.Name, restored.Name);
+                DescribeTopic(AuditActions.TopicRestore, restored.TopicId);
+                break;
+            case NoOpRecord { PurgedTopics: { } purged }:
+                foreach (KeptTopic kept in purged.Select(before.KeptTopics.Find).OfType<KeptTopic>())
+                    Add(AuditActions.TopicPurge, kept.Name, "id", kept.Id.ToString(), null);
+                break;
+
             // Brokers create the internal topics for themselves.
             case TopicRecord created when !TopicNames.IsInternal(created.Name):
                 DescribeTopic(AuditActions.TopicCreate, created.TopicId);

@@ -38,6 +38,7 @@ public sealed class BrokerDecisions
         ControllerResult<BrokerHeartbeatResponse> result =
             BrokerHeartbeats.Decide(view, _controller.Sessions, request, nextOffset, now, _controller.Demotions.MayUnfence(request));
         result.Response.WantsLoad = result.Response.ErrorCode == 0 && _controller.Balance.OnHeartbeat(request, now);
+        result.Response.KeptReplicasVersion = _controller.KeptTopics.Reports.OnHeartbeat(request, view.Image);
         if (!isNews) return result;
 
         // In the same decision, so that a broker that is unfenced finds its partitions with leaders.

@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Keeping;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
 
@@ -28,6 +29,7 @@ public sealed class Controller
         Tokens = new DelegationTokenDecisions(this);
         Balance = new BalanceDecisions(this);
         Demotions = new DemotionDecisions(this);
+        KeptTopics = new KeptTopicDecisions(this);
     }
 
     /// <summary>The state after all records that were appended, whether they are committed or not.</summary>
@@ -42,6 +44,7 @@ public sealed class Controller
     public DelegationTokenDecisions Tokens { get; }
     public BalanceDecisions Balance { get; }
     internal DemotionDecisions Demotions { get; }
+    internal KeptTopicDecisions KeptTopics { get; }
 
     /// <summary>The state and the settings that decisions look at.</summary>
     public ControllerView View { get; private set; }
@@ -101,5 +104,6 @@ public sealed class Controller
     {
         _sessions.Forget(brokerId);
         View.Reports.Forget(brokerId);
+        KeptTopics.Reports.Forget(brokerId);
     }
 }

@@ -1,4 +1,6 @@
+using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Keeping;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -34,7 +36,7 @@ internal static class TopicDeletion
             }
             if (!error.IsFailure && topic is null) error = new(name is null ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition);
             if (topic is not null && name is null && byName.Contains(topic.Id)) continue; // refused once, by its name
-            if (topic is not null) error = Delete(topic, isNamedTwice: name is not null && byId.Contains(topic.Id), quota, records);
+            if (topic is not null) error = Delete(view, topic, isNamedTwice: name is not null && byId.Contains(topic.Id), quota, records);
             response.Responses.Add(new()
             {
                 Name = topic?.Name ?? name,
@@ -56,9 +58,16 @@ internal static class TopicDeletion
         return new() { Name = mayDescribe ? known : name, TopicId = id, ErrorCode = (short)error, ErrorMessage = error.Message() };
     }
 
-    private static ApiError Delete(TopicImage topic, bool isNamedTwice, Func<int, bool>? quota, List<MetadataRecord> into)
+    private static ApiError Delete(
+        ControllerView view, TopicImage topic, bool isNamedTwice, Func<int, bool>? quota, List<MetadataRecord> into)
     {
         if (isNamedTwice) return new(ErrorCode.InvalidRequest, "The provided topic name maps to an ID that was already supplied.");
+        if (TopicOrGroupConfig.OfTopic(topic.Name, view.Layers).Boolean(KeepingRules.ProtectionSetting))
+        {
+            return new(
+                ErrorCode.PolicyViolation,
+                $"The topic {topic.Name} is protected from deletion. To delete it, first set {KeepingRules.ProtectionSetting}=false.");
+        }
         if (quota?.Invoke(topic.Partitions.Length) == false) return new(ErrorCode.ThrottlingQuotaExceeded);
         into.Add(MetadataRecord.V0(new RemoveTopicRecord { TopicId = topic.Id }));
         return ApiError.None;

@@ -19,7 +19,8 @@ public static class ImageWriter
         .Concat(Configs(image.Configs))
         .Concat(Quotas(image))
         .Concat(ProducerIds(image.ProducerIds))
-        .Concat(Security(image));
+        .Concat(Security(image))
+        .Concat(image.KeptTopics.ById.Values.Select(KeptTopicRecords.Write));
 
     private static IEnumerable<MetadataRecord> Features(FeaturesImage features)
     {
@@ -44,7 +45,7 @@ public static class ImageWriter
     {
         foreach (TopicImage topic in image.Topics.ByName.Values)
         {
-            yield return MetadataRecord.V0(new TopicRecord { Name = topic.Name, TopicId = topic.Id });
+            yield return MetadataRecord.V0(Restoration.Write(topic.Name, topic.Id, topic.Restoration));
             for (int i = 0; i < topic.Partitions.Length; i++)
                 yield return PartitionRecords.Write(topic.Id, i, topic.Partitions[i], image.Features);
         }

@@ -18,6 +18,7 @@ public sealed class MetadataDelta
     private ImmutableSortedDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>> _quotas;
     private ProducerIdsImage _producerIds;
     private SecurityImage _security;
+    private KeptTopicsImage _kept;
     private long _settingBytes;
     private readonly SortedSet<ConfigResource> _changedConfigs = [];
     private readonly SortedSet<QuotaEntity> _changedQuotas = [];
@@ -37,6 +38,7 @@ public sealed class MetadataDelta
         _quotas = now.ClientQuotas;
         _producerIds = now.ProducerIds;
         _security = now.Security;
+        _kept = now.KeptTopics;
         _settingBytes = now.SettingBytes;
     }
 
@@ -61,7 +63,8 @@ public sealed class MetadataDelta
     public bool IsEmpty =>
         !FeaturesChanged && ReferenceEquals(_cluster, Before.Cluster) && ReferenceEquals(_configs, Before.Configs)
         && ReferenceEquals(_quotas, Before.ClientQuotas) && ReferenceEquals(_producerIds, Before.ProducerIds)
-        && ReferenceEquals(_security, Before.Security) && Topics.Changed.Count == 0 && Topics.Deleted.Count == 0;
+        && ReferenceEquals(_security, Before.Security) && Topics.Changed.Count == 0 && Topics.Deleted.Count == 0
+        && ReferenceEquals(_kept, Before.KeptTopics);
 
     /// <summary>The changes that turn one image into another, as loading a snapshot does: what it lacks is deleted.</summary>
     public static MetadataDelta Between(MetadataImage before, MetadataImage after)
@@ -86,6 +89,7 @@ public sealed class MetadataDelta
         ClientQuotas = _quotas,
         ProducerIds = _producerIds,
         Security = _security,
+        KeptTopics = _kept,
         SettingBytes = _settingBytes,
     };
 
@@ -96,17 +100,18 @@ public sealed class MetadataDelta
     {
         switch (record)
         {
-            case TopicRecord topic: Topics.Replay(topic); break;
+            case TopicRecord topic: Replay(topic); break;
             case PartitionRecord partition: Topics.Replay(partition); break;
             case PartitionChangeRecord change: Topics.Replay(change); break;
-            case RemoveTopicRecord removed: RemoveConfigs(ConfigResource.Topic(Topics.Replay(removed))); break;
+            case RemoveTopicRecord removed: Replay(removed); break;
             case ClearElrRecord clear: Topics.Replay(clear); break;
             case ConfigRecord config: Replay(config); break;
             case FeatureLevelRecord level: Replay(level); break;
             case ClientQuotaRecord quota: Replay(quota); break;
             case ProducerIdsRecord ids: _producerIds = new(ids.NextProducerId); break;
             case ZkMigrationStateRecord state: _features = _features with { ZkMigrationState = state.ZkMigrationState }; break;
-            case NoOpRecord or BeginTransactionRecord or EndTransactionRecord or AbortTransactionRecord: break;
+            case NoOpRecord tagged: _kept = KeptTopicRecords.Replay(_kept, tagged); break;
+            case BeginTransactionRecord or EndTransactionRecord or AbortTransactionRecord: break;
             default:
                 if (ReplayCluster(record)) break;
                 if (RevokedCredentials.Find(_security, record) is { } revoked) _revoked.Add(revoked);
@@ -120,7 +125,10 @@ public sealed class MetadataDelta
     {
         switch (record)
         {
-            case RegisterBrokerRecord register: Put(ClusterRecords.Read(register)); return true;
+            case RegisterBrokerRecord register:
+                Put(ClusterRecords.Read(register));
+                OnRegistered(Broker(register.BrokerId).Features);
+                return true;
             case BrokerRegistrationChangeRecord change: Put(ClusterRecords.Merge(Broker(change.BrokerId), change)); return true;
             case FenceBrokerRecord fence: Put(Broker(fence.Id, fence.Epoch) with { Fenced = true }); return true;
             case UnfenceBrokerRecord unfence: Put(Broker(unfence.Id, unfence.Epoch) with { Fenced = false }); return true;
@@ -131,6 +139,7 @@ public sealed class MetadataDelta
             case RegisterControllerRecord register:
                 ControllerImage controller = ClusterRecords.Read(register);
                 _cluster = _cluster with { Controllers = _cluster.Controllers.SetItem(controller.Id, controller) };
+                OnRegistered(controller.Features);
                 return true;
             case UnregisterControllerRecord gone:
                 _cluster = _cluster with { Controllers = _cluster.Controllers.Remove(gone.ControllerId) };
@@ -138,6 +147,24 @@ public sealed class MetadataDelta
             default:
                 return false;
         }
+    }
+
+    /// <summary>A node that doesn't keep deleted topics removes their offsets and tiered objects, so no restore is complete.</summary>
+    private void OnRegistered(ImmutableSortedDictionary<string, VersionRange> features)
+    {
+        if (!features.ContainsKey(KeptTopicsImage.Feature)) _kept = KeptTopicsImage.Empty;
+    }
+
+    private void Replay(TopicRecord record)
+    {
+        Topics.Replay(record);
+        _kept = _kept.Without(record.TopicId);
+    }
+
+    private void Replay(RemoveTopicRecord record)
+    {
+        if (record.KeptUntilMs > 0) _kept = _kept.With(KeptTopicRecords.Read(record, Topics.Current(record.TopicId), _configs, _features));
+        RemoveConfigs(ConfigResource.Topic(Topics.Replay(record)));
     }
 
     private void Replay(ConfigRecord record)

@@ -24,6 +24,7 @@ public sealed record MetadataImage
     /// <summary>Producer ids are unique for the life of the cluster.</summary>
     public ProducerIdsImage ProducerIds { get; init; } = ProducerIdsImage.Empty;
     public SecurityImage Security { get; init; } = SecurityImage.Empty;
+    internal KeptTopicsImage KeptTopics { get; init; } = KeptTopicsImage.Empty;
 
     /// <summary>The part of <see cref="HeldBytes"/> for ACLs and users.</summary>
     public long AclAndUserBytes => Security.Rules.HeldBytes + Security.ScramBytes;

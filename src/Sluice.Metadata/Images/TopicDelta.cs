@@ -13,6 +13,7 @@ public sealed class TopicDelta
         Name = name;
         Id = id;
         Before = before;
+        Restoration = before?.Restoration;
     }
 
     public string Name { get; }
@@ -23,6 +24,8 @@ public sealed class TopicDelta
 
     /// <summary>The partitions that changed or are new, in order, as they are now.</summary>
     public IReadOnlyDictionary<int, PartitionImage> Changes => _changes;
+
+    internal Restoration? Restoration { get; init; }
 
     /// <summary>A partition as it is now, or null.</summary>
     public PartitionImage? Partition(int partition) =>
@@ -52,7 +55,7 @@ public sealed class TopicDelta
             else if (partition == partitions.Count) partitions.Add(image);
             else throw new MetadataFaultException($"topic {Name} lacks partition {partitions.Count}");
         }
-        return new TopicImage(Name, Id, partitions.MoveToImmutable());
+        return new TopicImage(Name, Id, partitions.MoveToImmutable()) { Restoration = Restoration };
     }
 
     private void ClearElr(int partition, PartitionImage image)

@@ -24,9 +24,9 @@ public sealed class TopicsDelta
         TopicImage? old = _before.Find(record.Name);
         if (_newNames.ContainsKey(record.Name) || (old is not null && !_deleted.ContainsKey(old.Id)))
             throw new MetadataFaultException($"topic {record.Name} exists");
-        if (_changed.ContainsKey(record.TopicId) || _before.Find(record.TopicId) is not null)
+        if (_changed.ContainsKey(record.TopicId) || (_before.Find(record.TopicId) is not null && !_deleted.ContainsKey(record.TopicId)))
             throw new MetadataFaultException($"topic id {record.TopicId} is in use");
-        _changed.Add(record.TopicId, new TopicDelta(record.Name, record.TopicId, before: null));
+        _changed.Add(record.TopicId, new TopicDelta(record.Name, record.TopicId, before: null) { Restoration = Restoration.Read(record) });
         _newNames.Add(record.Name, record.TopicId);
     }
 
@@ -43,6 +43,9 @@ public sealed class TopicsDelta
             ?? throw new MetadataFaultException($"topic {topic.Name} has no partition {record.PartitionId}");
         topic.Put(record.PartitionId, PartitionRecords.Merge(before, record));
     }
+
+    /// <summary>Returns a topic as it is now.</summary>
+    internal TopicImage Current(Uuid id) => Edit(id).Build();
 
     /// <summary>Removes a topic and says which it was.</summary>
     internal string Replay(RemoveTopicRecord record)
@@ -78,18 +81,22 @@ public sealed class TopicsDelta
     {
         var delta = new TopicsDelta(before);
         foreach (TopicImage topic in before.ByName.Values)
-            if (after.Find(topic.Id) is null) delta._deleted.Add(topic.Id, topic);
+            if (!Continues(topic, after.Find(topic.Id))) delta._deleted.Add(topic.Id, topic);
         foreach (TopicImage topic in after.ByName.Values)
         {
-            TopicImage? old = before.Find(topic.Id);
+            TopicImage? old = delta._deleted.ContainsKey(topic.Id) ? null : before.Find(topic.Id);
             if (old is not null && old.Equals(topic)) continue;
-            var changed = new TopicDelta(topic.Name, topic.Id, old);
+            var changed = new TopicDelta(topic.Name, topic.Id, old) { Restoration = topic.Restoration };
             for (int i = 0; i < topic.Partitions.Length; i++)
                 if (old?.Partition(i) is not { } same || !same.Equals(topic.Partitions[i])) changed.Put(i, topic.Partitions[i]);
             delta._changed.Add(topic.Id, changed);
         }
         return delta;
     }
+
+    /// <summary>A topic that was restored between two images counts as deleted and as created, as it does record by record.</summary>
+    private static bool Continues(TopicImage before, TopicImage? after) =>
+        after?.Name == before.Name && (after.Restoration is null || after.Restoration.Epoch == before.Restoration?.Epoch);
 
     private static bool HasElr(TopicImage topic)
     {

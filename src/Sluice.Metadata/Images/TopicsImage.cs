@@ -58,7 +58,7 @@ public sealed record TopicsImage
         }
         foreach (TopicImage topic in put)
         {
-            partitions += topic.Partitions.Length - (Find(topic.Id)?.Partitions.Length ?? 0);
+            partitions += topic.Partitions.Length - (ids.GetValueOrDefault(topic.Id)?.Partitions.Length ?? 0);
             Recount(ids.GetValueOrDefault(topic.Id), topic, replicas, ref leaderless);
             if (!names.ContainsKey(topic.Name)) collisions = collisions.Add(topic.Name);
             names[topic.Name] = topic;

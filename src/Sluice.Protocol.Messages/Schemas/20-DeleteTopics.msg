@@ -1,10 +1,20 @@
-# 20-DeleteTopics.msg — deletes topics by name or id.  KIP-4, KIP-516, KIP-599
+# 20-DeleteTopics.msg — deletes topics by name or id. Sluice's tags list, restore and purge deleted ones.  KIP-4, KIP-516, KIP-599
 request DeleteTopics key 20 v1-6 flexible v4+
   Topics      []Topic       v6+ strict
     Name     string?       =null
     TopicId  uuid
   TopicNames  []string      v1-5
   TimeoutMs   int32
+  ListsKept    bool          v6+ tag10160
+  PurgeId      uuid          v6+ tag10161
+  RestoreId    uuid          v6+ tag10162
+  RestoreName  string?       v6+ tag10163 =null
+  AcceptsLoss  bool          v6+ tag10164
+  KeptMarkers  []KeptMarker?  v6+ tag10165 =null
+    TopicId         uuid
+    ProducerId      int64
+    CommittedEpoch  int16
+    DeletionEpoch   int32
 
 response DeleteTopics key 20 v1-6 flexible v4+
   ThrottleTimeMs  int32
@@ -13,3 +23,16 @@ response DeleteTopics key 20 v1-6 flexible v4+
     TopicId       uuid          v6+
     ErrorCode     int16
     ErrorMessage  string?       v5+ =null
+  RetentionMs     int64         v6+ tag10160
+  NotKeptReason   string?       v6+ tag10161 =null
+  KeptTopics      []KeptTopic?  v6+ tag10162 =null
+    TopicId      uuid
+    Name         string
+    KeptUntilMs  int64
+    DeletedAtMs  int64
+    DeletedBy    string
+    Partitions   int32
+    Bytes        int64
+    Obstacle     string?       =null
+    SoleBrokers  []int32
+  RestoredEnds    []int64?      v6+ tag10163 =null

@@ -23,6 +23,19 @@ request BrokerHeartbeat key 63 v0-2 flexible v0+
   TotalBytes             int64         v0+ tag10002
   UsableBytes            int64         v0+ tag10003
   HasVitals              bool          v0+ tag10004
+  KeptReplicasVersion    int64         v0+ tag10160
+  KeptReplicas           []KeptReplica?  v0+ tag10161 =null
+    TopicId           uuid
+    PartitionIndex    int32
+    LeaderEpoch       int32
+    LastEpoch         int32
+    EndOffset         int64
+    Bytes             int64
+    IsIntact          bool
+    OpenTransactions  []OpenTransaction
+      ProducerId     int64
+      ProducerEpoch  int16
+      FirstOffset    int64
 
 response BrokerHeartbeat key 63 v0-2 flexible v0+
   ThrottleTimeMs  int32
@@ -31,3 +44,4 @@ response BrokerHeartbeat key 63 v0-2 flexible v0+
   IsFenced        bool          =true
   ShouldShutDown  bool
   WantsLoad       bool          v0+ tag10000
+  KeptReplicasVersion  int64    v0+ tag10160

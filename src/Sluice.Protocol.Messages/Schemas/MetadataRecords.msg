@@ -28,6 +28,11 @@ metadata UnregisterBrokerRecord type 1 v0 flexible v0+
 metadata TopicRecord type 2 v0 flexible v0+
   Name     string
   TopicId  uuid
+  FirstName           string?       v0+ tag10160 =null
+  RestoredPartitions  []RestoredPartition?  v0+ tag10161 =null
+    LeaderEpoch         int32
+    EndOffset           int64
+    CommittedProducers  []int64
 
 # a partition was created, or its state in a snapshot  KIP-858, KIP-966
 metadata PartitionRecord type 3 v0-2 flexible v0+
@@ -76,6 +81,9 @@ metadata UnfenceBrokerRecord type 8 v0 flexible v0+
 
 metadata RemoveTopicRecord type 9 v0 flexible v0+
   TopicId  uuid
+  KeptUntilMs  int64         v0+ tag10160
+  DeletedAtMs  int64         v0+ tag10161
+  DeletedBy    string?       v0+ tag10162 =null
 
 metadata DelegationTokenRecord type 10 v0 flexible v0+
   Owner                string
@@ -136,6 +144,30 @@ metadata RemoveAccessControlEntryRecord type 19 v0 flexible v0+
   Id  uuid
 
 metadata NoOpRecord type 20 v0 flexible v0+
+  PurgedTopics  []uuid?       v0+ tag10160 =null
+  KeptTopics    []KeptTopic?  v0+ tag10161 =null
+    TopicId      uuid
+    Name         string
+    FirstName    string
+    KeptUntilMs  int64
+    DeletedAtMs  int64
+    DeletedBy    string
+    Configs      []KeptConfig
+      Name   string
+      Value  string
+    Partitions   []KeptPartition
+      Replicas           []int32
+      Directories        []uuid
+      InSync             []int32
+      ReplicationFactor  int32
+      LeaderEpoch        int32
+      PartitionEpoch     int32
+      RestoredEnd        int64
+      RestoredCommits    []int64
+  KeptMarkers   []KeptMarker?  v0+ tag10162 =null
+    TopicId         uuid
+    ProducerId      int64
+    CommittedEpoch  int16
 
 # kept for clusters that once were on ZooKeeper
 metadata ZkMigrationStateRecord type 21 v0 flexible v0+

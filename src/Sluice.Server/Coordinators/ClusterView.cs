@@ -33,6 +33,9 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
 
     public TopicInfo? FindTopic(Uuid id) => Describe(view.Image.Topics.Find(id));
 
+    public TopicInfo? FindKeptTopic(Uuid id) =>
+        view.Image.KeptTopics.Find(id) is { } kept ? new TopicInfo(id, kept.Name, kept.Partitions.Length, static _ => []) : null;
+
     public GroupSettings SettingsOf(string group)
     {
         GroupSettings settings = _settings ??= Read();
@@ -59,6 +62,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             new TopicInfo(topic.Id, topic.Name, topic.Partitions.Length, partition => RacksOf(topic.Partitions[partition]))
             {
                 LeaderEpochOf = partition => topic.Partitions[partition].LeaderEpoch,
+                IsRestored = topic.Restoration is not null,
             };
     }
 

@@ -18,6 +18,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     private readonly MemoryAccount _rebalances = services.Memory.Rebalances;
     private readonly MemoryAccount _descriptions = MemoryAccount.Fixed(services.Memory.Groups.LimitBytes() / 8);
     private Dictionary<ProcessorLoop, FairShare> _pendingMemory = [];
+    private KeptTopicsImage _kept = KeptTopicsImage.Empty;
     private TopicsImage? _topics;
     private AclRules? _acls; // they decide which topics a regular expression finds
 
@@ -54,8 +55,9 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     /// <summary>Tells the shards about changed topics and ACLs. Called on the replica lane, after requests can see the image.</summary>
     public void OnImageApplied(MetadataImage image, IReadOnlyCollection<TopicImage> deleted)
     {
-        if (ReferenceEquals(_topics, image.Topics) && ReferenceEquals(_acls, image.Security.Rules)) return;
-        (_topics, _acls) = (image.Topics, image.Security.Rules);
+        bool hasKeptChanged = !ReferenceEquals(_kept, image.KeptTopics) || deleted.Any(topic => image.Topics.Find(topic.Id) is not null);
+        if (!hasKeptChanged && ReferenceEquals(_topics, image.Topics) && ReferenceEquals(_acls, image.Security.Rules)) return;
+        (_topics, _kept, _acls) = (image.Topics, image.KeptTopics, image.Security.Rules);
         string[] names = [.. deleted.Select(static topic => topic.Name)];
         foreach (LoopShards shards in Loops)
         {
@@ -63,8 +65,14 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
             {
                 // A shard that fails is replaced by a new one meanwhile.
                 foreach (ShardHost<GroupShard> host in shards.Hosts.Values.ToArray())
-                    host.Submit(new ShardEvent<GroupShard>((shard, decision) => shard.OnClusterChanged(names, decision)));
+                    host.Submit(new ShardEvent<GroupShard>(Tell));
             });
+        }
+
+        void Tell(GroupShard shard, Decision decision)
+        {
+            shard.OnClusterChanged(names, decision);
+            if (hasKeptChanged) shard.Offsets.OnKeptTopicsChanged(names, decision);
         }
     }
 

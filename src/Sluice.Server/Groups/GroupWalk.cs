@@ -75,7 +75,7 @@ internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts
         foreach (TopicOffsets topic in offsets.Topics)
         {
             foreach (ref readonly CommittedOffset offset in topic.Offsets)
-                copy.Add(new GroupOffset(topic.Topic, offset.Partition, offset.Offset));
+                if (!KeptOffsets.IsParked(topic.Topic, in offset)) copy.Add(new GroupOffset(topic.Topic, offset.Partition, offset.Offset));
         }
         return [.. copy];
     }

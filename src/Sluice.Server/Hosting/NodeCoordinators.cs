@@ -45,6 +45,7 @@ internal static class NodeCoordinators
     public static TransactionCoordinator CreateTransactions(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(new()
     {
         Groups = parts.Groups,
+        Metadata = parts.Metadata,
         ProducerIds = new ProducerIdAllocator(parts.Metadata, parts.View, settings.NodeId),
         Links = CreateLinks("transactions", settings, seams, parts),
     });

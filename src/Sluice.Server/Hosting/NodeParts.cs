@@ -184,6 +184,9 @@ internal sealed class NodeParts
         void ReleaseFiles() => Cleaner.EndCompaction(retired, () => Mover.Release(retired, onForgotten));
     });
 
+    /// <summary>Runs something on the lane that flushes the log of a replica.</summary>
+    public void RunOnFlusher(Partition partition, Action action) => _flushers[partition.Directory!].RunAfterFlush(partition, action);
+
     /// <summary>
     /// Lets the metadata and the checkpoints follow a replica that has left a directory, and waits for its last flush there: it may write a
     /// file by its name.

@@ -64,6 +64,7 @@ internal static class NodeReplicas
             seams.Log)
         {
             LogEnds = parts.Replicas.Leaderless,
+            AddKeptReplicas = parts.Replicas.KeptReport.AddTo,
             AddLoad = heartbeat => ReplicaSizes.AddTo(heartbeat, parts.View.Current.Topics.Topics, parts.Housekeeping.Spaces.Values),
         };
 
@@ -97,6 +98,9 @@ internal static class NodeReplicas
             ForgetReplica = parts.ForgetReplica,
             ContinueMove = parts.Mover.Repeat,
             Delete = parts.Housekeeping.Delete,
+            WriteCheckpoints = parts.Housekeeping.WriteCheckpoints,
+            RunOnFlusher = parts.RunOnFlusher,
+            RequestHeartbeat = () => parts.Lifecycle.OnLogEndsChanged(),
         },
         parts.View.Current.TopicSettings);
 

@@ -1,6 +1,7 @@
 using Sluice.Metadata.Images;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Directories;
+using Sluice.Storage.Keeping;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;
@@ -15,6 +16,9 @@ internal sealed record LoadedReplicas(
     Dictionary<TopicPartition, PartitionLog> Logs, Dictionary<TopicPartition, MissingReplica> Missing,
     IReadOnlyList<(PartitionDirectoryEntry Copy, LogDirectory Target)> UnfinishedMoves)
 {
+    /// <summary>The logs of deleted topics that can be restored, or were restored while the node was down.</summary>
+    public List<KeptLog> Kept { get; init; } = [];
+
     /// <summary>No replicas.</summary>
     public static LoadedReplicas None { get; } = new(TopicsImage.Empty, [], [], []);
 
@@ -28,7 +32,7 @@ internal sealed record LoadedReplicas(
         foreach (TopicPartition name in Logs.Keys.Concat(Missing.Keys))
         {
             if (Topics.Find(name.Topic) is not { } topic) continue;
-            if (now.Partition(topic.Id, name.Partition)?.Replicas.Contains(nodeId) != true)
+            if (now.Find(topic.Id)?.Name != topic.Name || now.Partition(topic.Id, name.Partition)?.Replicas.Contains(nodeId) != true)
                 outdated.Add(new Partition(name, topic.Id, Logs.GetValueOrDefault(name), services));
         }
         foreach (Partition partition in outdated)

@@ -3,6 +3,7 @@ using Sluice.Metadata.Configs;
 using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
+using Sluice.Server.Replicas.Keeping;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
@@ -19,6 +20,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     private readonly ReplicaServices _services;
     private readonly ReplicaHost _host;
     private readonly FullReplicas _full;
+    private readonly KeptReplicas _kept;
     private MetadataImage _image = MetadataImage.Empty;
     private TopicLogSettings _settings;
     private ReplicaLoader? _loader; // only until the logs are open, because it holds an old image
@@ -33,7 +35,8 @@ internal sealed class ReplicaDriver : IMetadataPublisher
         _services = services;
         _settings = settings;
         var placement = new LogDirectoryChooser(services.Directories, services.AreDirectoriesComplete);
-        _host = new ReplicaHost(services, placement, OnReplicaDeleted);
+        _kept = new KeptReplicas(services, Lane, OnLogSealed);
+        _host = new ReplicaHost(services, placement, _kept, OnReplicaDeleted);
         _full = new FullReplicas(services);
         _lagTimer = new ActionTimer(CheckLag);
     }
@@ -44,11 +47,17 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     /// <inheritdoc cref="ReplicaServices.Leaderless"/>
     public LeaderlessReplicas Leaderless => _services.Leaderless;
 
+    public KeptReplicaReport KeptReport => _kept.Report;
+
     /// <inheritdoc/>
     public void Publish(MetadataImage image, MetadataDelta delta, Lane lane) => Lane.Post(_ => Apply(image, delta));
 
     /// <summary>Refuses the requests that wait for partitions in a directory that went offline. Can be called from any lane.</summary>
-    public void OnDirectoryOffline(LogDirectory directory) => Lane.Post(_ => _host.OnDirectoryOffline(directory));
+    public void OnDirectoryOffline(LogDirectory directory) => Lane.Post(_ =>
+    {
+        _host.OnDirectoryOffline(directory);
+        _kept.OnDirectoryOffline();
+    });
 
     /// <summary>Creates the replicas that have waited for space on a disk. Can be called from any lane.</summary>
     public void OnRoom() => Lane.Post(_ =>
@@ -76,6 +85,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     public void Stop(Action<IReadOnlyList<PartitionLog>?> onStopped) => Lane.Post(_ =>
     {
         _onStopped = onStopped;
+        _kept.Stop();
         if (_loader is null) TryFinishStop();
         else _loader.Cancel();
     });
@@ -172,6 +182,13 @@ internal sealed class ReplicaDriver : IMetadataPublisher
         if (_host.OnReplicaDeleted(name)) Lane.Post(_ => CreatePostponed());
         if (_onStopped is not null) TryFinishStop();
     });
+
+    /// <summary>The stop or a replica of a restored topic has waited for that.</summary>
+    private void OnLogSealed()
+    {
+        if (_onStopped is not null) TryFinishStop();
+        else if (_host.RetryPostponed()) CreatePostponed();
+    }
 
     private void CreatePostponed()
     {

@@ -1,11 +1,13 @@
 using System.Numerics;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Server.Replicas.Keeping;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Keeping;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 
@@ -17,7 +19,8 @@ namespace Sluice.Server.Replicas;
 /// <para>Replicas that must have records are reported as missing if these cannot be found. Otherwise an empty log would take their place.
 /// </para>
 /// </summary>
-internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage image, LogDirectory directory, StoredTopicIds ids)
+internal sealed class ReplicaFinder(
+    ReplicaServices services, MetadataImage image, LogDirectory directory, StoredTopicIds ids, KeptFolders ofDeletedTopics)
 {
     private readonly bool _isClean = directory.CleanShutdown.Exists;
     private readonly bool _isSameBoot = new BootFile(directory.Disk, directory.Path).IsCurrent();
@@ -60,6 +63,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
 
         // In this order, because a later start could not tell that the offsets of a renamed folder are not those of the current topic.
         _checkpoints.KeepOnly(_kept);
+        ofDeletedTopics.FreeNames();
         foreach (PartitionDirectoryEntry stray in _strays)
         {
             if (!WasRemoved(stray))
@@ -106,8 +110,14 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             }
             else
             {
-                queue.Add(partition, GetState(partition, id));
+                queue.Add(partition, AddKeptState(entry, GetState(partition, id)));
             }
+        }
+        else if (topicId is { } deleted && ofDeletedTopics.IsWanted(deleted, partition.Partition))
+        {
+            _replaced.Add(partition);
+            LogOpenState known = _checkpoints.GetState(partition, deleted, _isClean) with { IsSameBoot = _isSameBoot };
+            ofDeletedTopics.Add(entry, known, _checkpoints.RecoveryPoints.ContainsKey(partition));
         }
         else if (topicId is null && IsEmpty(entry))
         {
@@ -176,6 +186,15 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
         };
     }
 
+    /// <summary>The last run may have ended in a deletion or a restore, while the checkpoints did not know the replica.</summary>
+    private LogOpenState AddKeptState(PartitionDirectoryEntry entry, LogOpenState known)
+    {
+        if (image.Topics.Find(known.TopicId)?.Restoration is null) return known;
+        if (KeptLogFile.Read(directory.Disk, entry.Path) is not { } file) return known;
+        if (file.IsSealed) (file with { IsSealed = false }).Write(directory.Disk, entry.Path);
+        return file.Complete(known, _checkpoints.RecoveryPoints.ContainsKey(entry.Name.Partition));
+    }
+
     /// <summary>Finds a move that the last run had begun. A power loss may have taken the topic id of its copy.</summary>
     private void AddCopy(PartitionDirectoryEntry entry)
     {
@@ -188,6 +207,11 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     /// <summary>Continues a deletion that the last run had begun. A folder of the current topic was left behind by a move.</summary>
     private void Delete(PartitionDirectoryEntry entry)
     {
+        if (KeptLog.ParseId(entry.Path) is { } keptId && ofDeletedTopics.IsWanted(keptId, entry.Name.Partition.Partition))
+        {
+            ofDeletedTopics.Add(entry, new LogOpenState { TopicId = keptId, IsSameBoot = _isSameBoot }, hasCheckpoint: false);
+            return;
+        }
         TopicPartition partition = PartitionOf(entry);
         if (HasOnlyReplica(entry))
         {

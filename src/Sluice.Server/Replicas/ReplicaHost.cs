@@ -3,6 +3,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Isr;
+using Sluice.Server.Replicas.Keeping;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Logs;
@@ -18,8 +19,10 @@ namespace Sluice.Server.Replicas;
 /// </summary>
 /// <param name="services">The services of the node.</param>
 /// <param name="placement">Chooses the log directories of new replicas.</param>
+/// <param name="kept">The logs of deleted topics that can be restored.</param>
 /// <param name="onDeleted">Must call <see cref="OnReplicaDeleted"/> on the replica lane.</param>
-internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser placement, Action<TopicPartition> onDeleted)
+internal sealed class ReplicaHost(
+    ReplicaServices services, LogDirectoryChooser placement, KeptReplicas kept, Action<TopicPartition> onDeleted)
 {
     private readonly Dictionary<Uuid, HostedTopic> _hosted = [];
     private readonly ReplicaLogs _logs = new(services, placement);
@@ -36,7 +39,7 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
     public HostedTopics Topics { get; private set; } = HostedTopics.Empty;
 
     /// <summary>True until the folders of all deleted replicas were renamed.</summary>
-    public bool IsDeleting => _beingDeleted.Count > 0;
+    public bool IsDeleting => _beingDeleted.Count > 0 || kept.IsSealing;
 
     /// <summary>Takes over the logs that were opened at the start, and applies the whole image.</summary>
     public void OnLoaded(LoadedReplicas found, MetadataImage image, TopicLogSettings settings, Lane lane)
@@ -44,6 +47,8 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
         _settings = settings;
         _image = image;
         _isReplaced = IsReplaced(image);
+        kept.OnImage(image);
+        found.Kept.ForEach(kept.Add);
         foreach (Partition outdated in found.TakeOutdated(image.Topics, services.NodeId, services.Partitions))
         {
             if (outdated.Directory is { } directory) placement.OnCreated(directory);
@@ -70,6 +75,7 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
     public void Apply(MetadataImage image, TopicsDelta changes, Lane lane)
     {
         _image = image;
+        kept.OnImage(image);
         bool wasReplaced = _isReplaced;
         _isReplaced = IsReplaced(image);
         if (changes.Deleted.Count == 0 && changes.Changed.Count == 0 && _isReplaced == wasReplaced) return;
@@ -262,9 +268,8 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
             if (partition is null || wasPostponed || isLate)
             {
                 PartitionLog? log = found.Logs.GetValueOrDefault(name)
-                    ?? CreateLog(name, topic.Id, state, isStart || isLate || (wasPostponed && CanStartEmpty(state)), lane);
-                if (log is not null) placement.OnCreated(log.Directory);
-                partition = new Partition(name, topic.Id, log, services.Partitions) { IsPostponed = _postponed.Contains(name) };
+                    ?? CreateLog(name, topic, state, isStart || isLate || (wasPostponed && CanStartEmpty(state)), lane);
+                partition = CreatePartition(name, topic, log, lane);
             }
             partitions[i] = partition;
             partition.AreAllInSync = state.Isr.Length == state.Replicas.Length;
@@ -290,6 +295,18 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
         var hosted = new HostedTopic(topic.Name, topic.Id, partitions);
         _hosted[topic.Id] = hosted;
         return hosted;
+    }
+
+    private Partition CreatePartition(TopicPartition name, TopicImage topic, PartitionLog? log, Lane lane)
+    {
+        if (log is not null) placement.OnCreated(log.Directory);
+        var partition = new Partition(name, topic.Id, log, services.Partitions)
+        {
+            IsPostponed = _postponed.Contains(name),
+            Restoration = topic.Restoration,
+        };
+        if (topic.Restoration is not null) _logs.FinishRestore(partition, lane);
+        return partition;
     }
 
     /// <summary>
@@ -320,16 +337,39 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
     /// <summary>
     /// Creates the log of a new replica. Returns null if the replica must have had a log before, or if no directory is left for it.
     /// </summary>
-    private PartitionLog? CreateLog(TopicPartition name, Uuid topicId, PartitionImage state, bool isStart, Lane lane)
+    private PartitionLog? CreateLog(TopicPartition name, TopicImage topic, PartitionImage state, bool isStart, Lane lane)
     {
-        if (_beingDeleted.ContainsKey(name))
+        Uuid topicId = topic.Id;
+        if (_beingDeleted.ContainsKey(name) || kept.IsBeingSealed(topicId, name.Partition))
         {
             _postponed.Add(name);
             return null;
         }
+        if (!_missing.Contains(name) && TryRestore(name, topic, state, lane, out PartitionLog? restored)) return restored;
         if (!_missing.Contains(name)) return _logs.Create(name, topicId, state, _settings, isStart, lane.NowMs, _postponed);
         services.Log.ReplicaOffline(name, topicId);
         return null;
+    }
+
+    /// <summary>Returns false if the replica may begin with an empty log. Otherwise it gets its kept log, or must do without.</summary>
+    private bool TryRestore(TopicPartition name, TopicImage topic, PartitionImage state, Lane lane, out PartitionLog? log)
+    {
+        log = null;
+        if (topic.Restoration?.Partition(name.Partition) is not { } restored) return false;
+        bool mayLead = !LogDirectoryChooser.OthersHaveRecords(state, services.NodeId);
+        if (kept.Take(topic.Id, name.Partition) is { } found)
+        {
+            if (!mayLead || found.File.EndOffset >= restored.EndOffset) log = _logs.Restore(found, name, state, _settings, lane);
+            else kept.Add(found);
+        }
+        if (log is not null) return true;
+        if (!mayLead || restored.EndOffset == 0) return false;
+
+        // The log was lost after the controller had heard of it. An empty one would make the other replicas truncate theirs.
+        services.Log.RestoredLogMissing(name);
+        if (LogDirectoryChooser.IsAnotherComplete(state, services.NodeId))
+            services.ReportDirectory(topic.Id, name.Partition, ReplicaDirectories.Lost);
+        return true;
     }
 
     /// <summary>
@@ -341,6 +381,7 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
         if (partition is null) return;
         services.Fetchers.Stop(partition);
         TopicPartition name = partition.Name;
+        LogKeeping? keeping = kept.TryBegin(partition);
         PartitionLog? log = partition.Retire(_wake);
         if (log is not null) placement.OnDeleted(log.Directory);
         _beingDeleted[name] = _beingDeleted.GetValueOrDefault(name) + 1;
@@ -351,7 +392,7 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
         {
             SubmitResult result = partition.Submit(new LogTask((deleted, _) =>
             {
-                _logs.Delete(deleted, delayMs);
+                if (keeping?.TryKeep(deleted) != true) _logs.Delete(deleted, delayMs);
                 onDeleted(name);
             }), lane);
             if (result == SubmitResult.NoLog) onDeleted(name);

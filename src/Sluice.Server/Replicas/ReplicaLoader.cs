@@ -1,6 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Server.Replicas.Keeping;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
@@ -8,6 +9,7 @@ using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Keeping;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Moves;
 using Sluice.Storage.Segments;
@@ -30,6 +32,8 @@ internal sealed class ReplicaLoader(
     private const int LanesForManyLogs = 8;
 
     private readonly Lock _gate = new();
+    private readonly List<KeptLog> _kept = [];
+    private readonly long _startedAtMs = caller.NowMs;
     private readonly Dictionary<TopicPartition, PartitionLog> _logs = [];
     private readonly Dictionary<TopicPartition, MissingReplica> _missing = [];
     private readonly List<(PartitionDirectoryEntry Copy, LogDirectory Target)> _unfinishedMoves = [];
@@ -98,7 +102,7 @@ internal sealed class ReplicaLoader(
         foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNeeded(copy, directory);
         foreach (LogDirectory directory in services.Directories) WarnOfDiscardedInventories(directory);
         foreach (LogDirectory directory in services.Directories) NoteOpened(directory);
-        caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves)));
+        caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves) { Kept = _kept }));
     }
 
     private void WarnOfDiscardedInventories(LogDirectory directory)
@@ -167,10 +171,12 @@ internal sealed class ReplicaLoader(
         try
         {
             InventoryId.Establish(directory);
-            var finder = new ReplicaFinder(services, image, directory, ids);
+            var kept = new KeptFolders(services, image, directory, settings, _startedAtMs);
+            var finder = new ReplicaFinder(services, image, directory, ids, kept);
             finder.Find(queue);
             lock (_gate)
             {
+                _kept.AddRange(kept.Logs);
                 foreach (MissingReplica missing in finder.Missing) _missing[missing.Partition] = missing;
                 foreach (PartitionDirectoryEntry copy in finder.Copies) _unfinishedMoves.Add((copy, directory));
                 foreach ((TopicPartition partition, string path) in finder.LeftBehind) _leftBehind.Add((partition, path, directory));

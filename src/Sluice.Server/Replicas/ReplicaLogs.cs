@@ -1,7 +1,9 @@
+using Sluice.Base.Lanes;
 using Sluice.Metadata.Images;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Keeping;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;
@@ -53,6 +55,52 @@ internal sealed class ReplicaLogs(ReplicaServices services, LogDirectoryChooser 
         }
         services.Log.ReplicaOffline(name, topicId);
         return null;
+    }
+
+    /// <summary>Opens the kept log of a restored topic. Returns null if it can't be used. Only for the replica lane.</summary>
+    public PartitionLog? Restore(KeptLog kept, TopicPartition name, PartitionImage state, TopicLogSettings settings, Lane lane)
+    {
+        LogDirectory directory = kept.Directory;
+        PartitionLog? log = null;
+        try
+        {
+            if (directory.IsOffline || directory.IsNameTaken(name)) return null;
+            log = kept.Open(name, settings.Of(name.Topic), isOnlyReplica: state.Replicas.Length == 1, lane.NowMs);
+            if (log is null)
+            {
+                if (directory.Disk.DirectoryExists(kept.Path))
+                    services.Log.StrayRenamed(kept.Path, directory.RenameToStray(kept.Path, name));
+                return null;
+            }
+            if (directory.ClearPlaceOf(name) is { } stray) services.Log.StrayRenamed($"{directory.Path}/{name}", stray);
+            kept.MoveBack(log);
+            return log;
+        }
+        catch (DiskException failure)
+        {
+            log?.Dispose();
+            directory.TakeOffline($"restoring the log of {name} failed: {failure.Message}", failure);
+            return null;
+        }
+    }
+
+    /// <summary>Removes the <see cref="KeptLogFile"/> of a restored replica once the checkpoints know the replica.</summary>
+    public void FinishRestore(Partition partition, Lane lane)
+    {
+        // The checkpoints get only the replicas that requests can see, which this one is after the lane's current work.
+        lane.Post(_ => services.WriteCheckpoints(() => lane.Post(_ => Remove())));
+
+        void Remove()
+        {
+            try
+            {
+                if (partition.Log is { Directory.IsOffline: false } log) log.Directory.Disk.DeleteFile($"{log.Path}/{KeptLogFile.Name}");
+            }
+            catch (DiskException)
+            {
+                // The next start tries it again.
+            }
+        }
     }
 
     /// <summary>

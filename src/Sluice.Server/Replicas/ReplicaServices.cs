@@ -60,4 +60,12 @@ internal sealed record ReplicaServices
 
     /// <summary>Deletes a renamed folder after its delay.</summary>
     public required Action<PendingDeletion> Delete { get; init; }
+
+    /// <summary>Writes the checkpoint files, and then calls back, on any lane.</summary>
+    public required Action<Action> WriteCheckpoints { get; init; }
+
+    /// <summary>Runs something on the lane that flushes the log of a replica.</summary>
+    public required Action<Partition, Action> RunOnFlusher { get; init; }
+
+    public required Action RequestHeartbeat { get; init; }
 }

@@ -30,9 +30,13 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
         return last.Item2;
     }
 
-    private LogSettings Read(string topic)
+    /// <summary>Returns the settings that a deleted topic had.</summary>
+    public LogSettings Of(KeptTopic topic) => Read(topic.Name, new TopicOrGroupConfig(SettingScope.Topic, topic.Configs, layers));
+
+    private LogSettings Read(string topic) => Read(topic, TopicOrGroupConfig.OfTopic(topic, layers));
+
+    private LogSettings Read(string topic, TopicOrGroupConfig config)
     {
-        TopicOrGroupConfig config = TopicOrGroupConfig.OfTopic(topic, layers);
         IReadOnlyList<string> cleanupPolicy = config.List("cleanup.policy");
         bool isEnabled = config.Boolean("remote.storage.enable");
 

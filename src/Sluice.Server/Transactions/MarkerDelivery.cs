@@ -25,13 +25,16 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
     private int _pauseMs = 5;
     private int _withoutLeader;
     private Instant? _warnAt;
+    private HashSet<(Uuid TopicId, int Epoch)>? _keptTopics; // the deleted topics for which the controller has the marker
+    private bool _awaitsController;
 
     public override void Fire(Lane lane)
     {
         CountWithoutLeader(0);
-        if (host.IsClosed) return;
+        if (host.IsClosed || _awaitsController) return;
         if (_missing == 0) Complete();
         BrokerView view = node.View.Current;
+        if (!view.Image.KeptTopics.IsEmpty && TryKeepMarkers(view.Image.KeptTopics, lane)) return;
         TransactionMarker marker = end.Marker with { CoordinatorEpoch = host.Leadership.LeaderEpoch };
         (List<TopicPartition> partitions, _unsent) = (_unsent, []);
         _pauseMs = Math.Min(MaxPauseMs, _pauseMs * 2);
@@ -70,6 +73,23 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
         TransactionVersion = (sbyte)marker.Version,
         Topics = partitions.ByTopic(static (name, all) => new WriteTxnMarkersRequestTopic { Name = name, PartitionIndexes = all }),
     };
+
+    /// <summary>Returns true if the controller must store the marker first. The delivery goes on when it has responded.</summary>
+    private bool TryKeepMarkers(KeptTopicsImage kept, Lane lane)
+    {
+        List<DeleteTopicsRequestKeptMarker> markers = KeptMarkerRequest.FindMissing(end, kept);
+        if (markers.TrueForAll(marker => _keptTopics?.Contains((marker.TopicId, marker.DeletionEpoch)) == true)) return false;
+        _awaitsController = true;
+        if (!node.Metadata.TrySubmit(new KeptMarkerRequest(markers, isStored => lane.Post(_ => OnDone(isStored))))) OnDone(false);
+        return true;
+
+        void OnDone(bool isStored)
+        {
+            _awaitsController = false;
+            if (isStored) _keptTopics = [.. markers.Select(static marker => (marker.TopicId, marker.DeletionEpoch))];
+            lane.Arm(this, lane.Now.PlusMs(isStored ? 0 : MaxPauseMs));
+        }
+    }
 
     private void CountWithoutLeader(int markers)
     {

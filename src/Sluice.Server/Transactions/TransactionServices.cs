@@ -1,5 +1,6 @@
 using Sluice.Server.Coordinators;
 using Sluice.Server.Groups;
+using Sluice.Server.Quorum;
 using Sluice.Server.Replicas;
 
 namespace Sluice.Server.Transactions;
@@ -13,6 +14,8 @@ internal sealed record TransactionServices
     public required GroupCoordinator Groups { get; init; }
 
     public required ProducerIdAllocator ProducerIds { get; init; }
+
+    public required MetadataDriver Metadata { get; init; }
 
     public required BrokerLinks Links { get; init; }
 }

@@ -8,9 +8,22 @@ internal static class LogClose
     public static PendingDeletion RenameForDeletion(LogState state, long delayMs)
     {
         state.Origin = null; // The old folder of a move no longer has to wait for the metadata.
-        state.Path = state.Directory.RenameToDeleted(state.Path, state.Partition);
-        for (int i = 0; i < state.Segments.Count; i++) state.Segments[i].MovedTo(state.Path);
+        OnRenamed(state, state.Directory.RenameToDeleted(state.Path, state.Partition));
         return new PendingDeletion(state.Path, IsDirectory: true, delayMs);
+    }
+
+    public static void Rename(LogState state, string path)
+    {
+        state.Origin = null;
+        state.Directory.Disk.Rename(state.Path, path);
+        OnRenamed(state, path);
+        state.Directory.Disk.SyncDirectory(state.Directory.Path);
+    }
+
+    private static void OnRenamed(LogState state, string path)
+    {
+        state.Path = path;
+        for (int i = 0; i < state.Segments.Count; i++) state.Segments[i].MovedTo(path);
     }
 
     /// <summary>Makes the folder of the replica durable, with its topic id and the names of its files.</summary>

@@ -468,6 +468,18 @@ public sealed partial class PartitionLog : IDisposable
     /// <summary>Writer: releases everything without finishing anything.</summary>
     public void Dispose() => Close(clean: false);
 
+    /// <summary>Opens a log whose folder does not have the name of its partition.</summary>
+    internal static PartitionLog OpenAt(
+        string path, LogDirectory directory, TopicPartition partition, LogSettings settings, in LogOpenState opening, long nowMs)
+    {
+        var state = new LogState(directory, partition, settings) { Path = path };
+        new LogLoader(state, opening, nowMs).Load();
+        return new PartitionLog(state) { Opening = opening };
+    }
+
+    /// <summary>Writer: renames the folder durably. Throws <see cref="DiskException"/>.</summary>
+    internal void RenameTo(string path) => LogClose.Rename(_state, path);
+
     internal RemoteLog OpenRemote(PartitionObjects objects)
     {
         using var held = Lock.EnterScope();

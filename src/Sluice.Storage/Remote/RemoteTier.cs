@@ -20,8 +20,11 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, MemoryAccou
     public void ShrinkCache() => Cache.MakeRoom(0);
 
     /// <summary>Connects a log with its objects. It does not use the store. Not under any lock.</summary>
-    public RemoteLog Open(PartitionLog log, Uuid topicId) =>
-        log.OpenRemote(new PartitionObjects(this, ObjectNames.FolderOf(clusterId, log.Partition, topicId)));
+    public RemoteLog Open(PartitionLog log, Uuid topicId) => Open(log, topicId, log.Partition.Topic);
+
+    /// <summary>The same for a topic that was created with <paramref name="firstName"/>, which its objects keep.</summary>
+    internal RemoteLog Open(PartitionLog log, Uuid topicId, string firstName) =>
+        log.OpenRemote(new PartitionObjects(this, ObjectNames.FolderOf(clusterId, log.Partition with { Topic = firstName }, topicId)));
 
     /// <summary>
     /// Deletes the objects of topics that no longer exist. An object stays if its author had newer metadata, because then its topic may

@@ -55,6 +55,12 @@ public sealed class DirectorySpace
     /// <summary>True if next to nothing is free, and the ballast is gone, too.</summary>
     internal bool IsDesperate => _isUsedUp && _refusesCoordinators;
 
+    /// <summary>The bytes of deleted topics, which are given up before the disk fills.</summary>
+    internal long KeptBytes { get; set; }
+
+    /// <summary>True while records are refused because a write has found no space, although the disk showed enough.</summary>
+    internal bool HasUnexplainedFailure => Volatile.Read(ref _usableAtFailure) != NoFailure;
+
     /// <summary>Returns the reserve of a disk.</summary>
     public (long Bytes, long Files) ReserveOf(DiskSpace space) => (_rules.BytesOf(space), _countsFiles ? _rules.FilesOf(space) : 0);
 

@@ -12,4 +12,6 @@ namespace Sluice.WebConsole.Topics;
 [JsonSerializable(typeof(TopicCreation))]
 [JsonSerializable(typeof(PartitionCount))]
 [JsonSerializable(typeof(RecordDeletion))]
+[JsonSerializable(typeof(DeletedTopicsPage))]
+[JsonSerializable(typeof(TopicRestoration))]
 internal sealed partial class TopicsJson : JsonSerializerContext;

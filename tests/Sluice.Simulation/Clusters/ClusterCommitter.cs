@@ -23,6 +23,9 @@ internal sealed class ClusterCommitter(ClusterWorld world, string name, ClusterP
     /// <summary>True if the offset was read in the end.</summary>
     public bool IsDone { get; private set; }
 
+    /// <summary>True if the topic is deleted at times, so that commits are refused.</summary>
+    public bool MayLackTopic { get; init; }
+
     /// <summary>How many commits were acknowledged.</summary>
     public int Commits { get; private set; }
 
@@ -55,7 +58,7 @@ internal sealed class ClusterCommitter(ClusterWorld world, string name, ClusterP
             _sent = null;
             short error = response.Topics[0].Partitions[0].ErrorCode;
             World.Trace.Add($"{Name} commits {value} on {coordinator.Id}: {(ErrorCode)error}");
-            if (IsElsewhere(error)) return;
+            if ((MayLackTopic && error == (short)ErrorCode.UnknownTopicOrPartition) || IsElsewhere(error)) return;
             _register.Acknowledged(value);
             Commits++;
             World.Tally.Count(Counter.CommittedOffsets);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Sluice.Base;
 using Sluice.Base.Transports.Memory;
+using Sluice.Metadata.Keeping;
 using Sluice.Server.Settings;
 using Sluice.Simulation.Shares;
 using Sluice.Simulation.Transactions;
@@ -22,6 +23,7 @@ internal sealed class ClusterPlan
         bool isDamaged = false)
     {
         HasAcls = hasAcls;
+        IsTiered = isTiered;
         short replicas = (short)(isOneNode ? 1 : 3);
         bool isFlushing = random.NextInt(2) == 0;
         int minInSync = isOneNode ? 1 : isDamaged ? 2 : 1 + random.NextInt(2);
@@ -59,6 +61,8 @@ internal sealed class ClusterPlan
     /// <summary>True if nodes check permissions, and log in to the controllers.</summary>
     public bool HasAcls { get; }
 
+    public bool IsTiered { get; }
+
     public TransactionPlan? Transactions { get; }
 
     public SharePlan? Shares { get; }
@@ -69,7 +73,7 @@ internal sealed class ClusterPlan
     public bool ChangesRules { get; }
 
     /// <summary>True if clocks may be wrong by years. Then brokers forget producers, whose records may be repeated.</summary>
-    public bool HasWildClocks { get; }
+    public bool HasWildClocks { get; private set; }
 
     /// <summary>True if some records take all the memory that a broker has for requests.</summary>
     public bool HasLargeRecords { get; }
@@ -106,6 +110,15 @@ internal sealed class ClusterPlan
         (IsBalanced, _brokers) = (true, Math.Max(4, _brokers));
         if (Losses == LossRule.AnythingOnOne) Losses = LossRule.UnflushedOnOne;
         Settings = [.. Settings, .. ClusterBalancing.DrawSettings(random)];
+    }
+
+    /// <summary>Nobody repairs the logs of a deleted topic, and a cluster whose clocks are years ahead is right to purge it.</summary>
+    public void AddRestores()
+    {
+        HasWildClocks = false;
+        Transactions?.MayLackLedger = true;
+        if (Losses == LossRule.AnythingOnOne) Losses = LossRule.UnflushedOnOne;
+        Settings = [.. Settings, (KeepingRules.RetentionSetting, Text(int.MaxValue)), ("auto.create.topics.enable", "false")];
     }
 
     public ProcessRoles RolesOf(int id) => _controllers == 0 ? ProcessRoles.Broker | ProcessRoles.Controller

@@ -49,7 +49,10 @@ internal abstract class WorkloadSimulation
         };
         var cluster = new SteppedCluster(
             plan.Nodes, seed, plan.IsDynamic, settings, surroundings, plan.RolesOf);
-        using var world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
+        using var world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running })
+        {
+            IsTiered = plan.IsTiered,
+        };
         try
         {
             create(world).Play();

@@ -2,6 +2,7 @@ using System.Globalization;
 using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Damage;
 using Sluice.Simulation.Quorums;
+using Sluice.Simulation.Restores;
 using Sluice.Simulation.Shares;
 using Sluice.Simulation.SickNodes;
 using Sluice.Simulation.Transactions;
@@ -23,6 +24,7 @@ internal sealed record Arguments
         --windows         give the disks of all seeds the rules of Windows, which one seed in seven has anyway
         --quorum          simulate several controllers instead of one node
         --voters          simulate a cluster whose controller chooses the voters
+        --restores        simulate a cluster whose topics are deleted and restored
         --cluster         simulate several brokers and controllers
         --damage          simulate a cluster with few clients, whose files are damaged often
         --transactions    simulate only transactions, on one node or on several
@@ -68,6 +70,7 @@ internal sealed record Arguments
     {
         "--quorum" => QuorumSimulation.Run(seed, isTraced, isWindows, HardFaults.HasFlag(HardFaults.HiddenDamage)),
         "--voters" => VoterSimulation.Run(seed, isTraced, isWindows),
+        "--restores" => RestoreSimulation.Run(seed, isTraced, isWindows),
         "--cluster" => ClusterSimulation.Run(seed, isTraced, isWindows),
         "--damage" => DamageSimulation.Run(seed, isTraced, isWindows),
         "--transactions" => TransactionSimulation.Run(seed, isTraced, isWindows),
@@ -143,7 +146,7 @@ internal sealed record Arguments
         "--quiet" => this with { IsQuiet = true },
         "--worker" => this with { IsWorker = true },
         "--windows" => this with { ForcesWindows = true },
-        "--voters" => this with { Kind = word },
+        "--voters" or "--restores" => this with { Kind = word },
         "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" or "--balancing" or "--sick" =>
             this with { Kind = word },
         _ => null,

@@ -62,6 +62,8 @@ internal enum Counter
     CancelledReassignments,
     AutomaticMoves,
     MovedPartitions,
+    RestoredTopics,
+    RefusedRestores,
     RequestedElections,
     Elections,
     UncleanElections,

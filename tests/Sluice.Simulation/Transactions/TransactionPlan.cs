@@ -66,6 +66,9 @@ internal sealed class TransactionPlan
 
     public bool IsCompact { get; }
 
+    /// <summary>True if the ledger is deleted and restored during the run.</summary>
+    public bool MayLackLedger { get; set; }
+
     public bool HasTrail { get; }
 
     public (string, string)[] Settings { get; }

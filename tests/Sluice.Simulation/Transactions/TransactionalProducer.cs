@@ -108,8 +108,12 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
         if (isFormer && key is ApiKey.OffsetFetch or ApiKey.EndTxn) return;
         bool mayLackBatches = (isFormer && to.Id != newest.Leader) || model.Plan.MayForgetProducers(partition);
         _wasFenced ??= model.FencedAtMs.GetValueOrDefault(id) > _grantedMs;
+        int? ledgerBefore = FindRestoreEpoch(to);
         Ask<TResponse>(to, key, (short)version, request, response =>
         {
+            // A deleted topic has no committed offsets. A real consumer would not ask for them, because it has no such partition.
+            bool wasDeleted = ledgerBefore is null || ledgerBefore != FindRestoreEpoch(to);
+            if (key == ApiKey.OffsetFetch && model.Plan.MayLackLedger && wasDeleted) return;
             var error = (ErrorCode)read(response);
             World.Trace.Add($"{Attempt.Name}: {key} {version} to {partition} on {to.Id}: {error}, {Requests.Producer}");
             if (error == ErrorCode.None) _step = null;
@@ -119,6 +123,10 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
             else throw new ViolationException("unexpected-answer", $"{Attempt.Name} gets {error} for {key}");
         });
     }
+
+    /// <summary>Returns null while the broker does not know the ledger.</summary>
+    private static int? FindRestoreEpoch(SteppedMember broker) =>
+        broker.Broker?.View.Image.Topics.Find(TransactionPlan.Ledger) is { } ledger ? ledger.Restoration?.Epoch ?? 0 : null;
 
     private static PartitionImage? StateOf(MetadataImage? image, TopicPartition partition) =>
         image?.Topics.Find(partition.Topic)?.Partition(partition.Partition);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection.Health;
@@ -57,6 +58,7 @@ internal sealed class RemoveCommand : FriendlyCommand
         }
         await removal.WritePlanAsync(node, run.Terminal.Out, isDetailed: run.IsDryRun);
         SayWhatItIsNeededFor(run, node);
+        await DeletedTopics.WarnOfRemovalAsync(run, client.Admin, id);
         string what = $"node {id}, which has {HumanText.FormatCount(node.Partitions.Count, "replica")}, from {chosen.Describe()}";
         if (run.IsDryRun) return run.Finish($"Would remove {what}.");
         run.Confirm($"This removes {what}.");

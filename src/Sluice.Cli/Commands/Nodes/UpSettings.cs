@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Sluice.Cli.Hosting.Http;
+using Sluice.Metadata.Keeping;
 using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Commands.Nodes;
@@ -34,6 +35,7 @@ internal static class UpSettings
         Set("node.id", "1");
         Set("log.dir", DefaultDirectory());
         foreach (string name in OneReplica) Set(name, "1");
+        Set(KeepingRules.RetentionSetting, KeepingRules.UsualRetentionMs);
         Set("group.initial.rebalance.delay.ms", "0");
         Set("group.consumer.assignment.interval.ms", "0"); // otherwise a consumer that is started again waits for a heartbeat
         Set(OwnSettings.HttpListeners, string.Create(CultureInfo.InvariantCulture, $"http://localhost:{DefaultHttpPort}"));

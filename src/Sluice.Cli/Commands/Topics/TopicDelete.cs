@@ -41,11 +41,27 @@ internal sealed class TopicDelete : FriendlyCommand
             TopicContents contents = await TopicContents.ReadAsync(run, client.Admin, topics);
             string loss = string.Join(", and ", topics.Select(topic => Describe(topic, contents)));
             if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
-            run.Confirm($"This deletes {loss}. It cannot be undone.", topics is [var only] ? only.Name : $"{topics.Length} topics");
+            string undo = await DeletedTopics.TryListAsync(client.Admin) is { NotKeptReason: null } list
+                ? $"It can be undone for {HumanText.FormatDuration(list.Retention)}, while the disks have room."
+                : "It cannot be undone.";
+            run.Confirm($"This deletes {loss}. {undo}", topics is [var only] ? only.Name : $"{topics.Length} topics");
         }
         var results = await client.Admin.DeleteTopicsAsync(topics.Select(static topic => topic.Name));
         foreach (var deleted in results.Where(static one => one.Error is null)) run.Say($"Deleted the topic \"{deleted.Item}\".");
+        if (results.Any(static result => result.Error is null)) SayHowToUndo(run, topics, await DeletedTopics.TryListAsync(client.Admin));
         return run.Report(results);
+    }
+
+    private static void SayHowToUndo(CommandRun run, TopicDescription[] deleted, DeletedTopicList? list)
+    {
+        ILookup<string, DeletedTopic> byName = (list?.Topics ?? []).ToLookup(static topic => topic.Name);
+        foreach (TopicDescription topic in deleted)
+        {
+            if (byName[topic.Name].FirstOrDefault(kept => kept.Id == topic.Id) is not { } kept) continue;
+            string id = byName[topic.Name].Skip(1).Any() ? $" --id {kept.Id}" : "";
+            string time = HumanText.FormatDuration(kept.KeptUntil - kept.DeletedAt);
+            run.Say($"To undo this within {time}: sluice topic restore {kept.Name}{id}");
+        }
     }
 
     private static string Describe(TopicDescription topic, TopicContents contents) =>

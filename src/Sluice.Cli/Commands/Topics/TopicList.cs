@@ -13,10 +13,13 @@ internal sealed class TopicList : FriendlyCommand
         Description = "Also lists the internal topics, such as __consumer_offsets and _schemas.",
     };
 
+    private readonly Option<bool> _deleted = new("--deleted") { Description = "Lists the deleted topics that can be restored instead." };
+
     public TopicList()
         : base("list", "Lists the topics, with their records and sizes.", SharedFlags.Cluster | SharedFlags.Output)
     {
         Add(_all);
+        Add(_deleted);
         Remarks = "The size is that of one copy. Compacted topics and those with transactions have fewer records than is shown.";
         Examples =
         [
@@ -28,6 +31,7 @@ internal sealed class TopicList : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
+        if (run.Get(_deleted)) return await DeletedTopics.PrintAsync(run, client.Admin);
         IReadOnlyList<string> names = await client.Admin.ListTopicsAsync(run.Get(_all));
         if (!run.Get(_all) && names.Count > 0)
         {

@@ -40,9 +40,10 @@ internal sealed class CopyTarget(CommandRun run, IAdminClient ofSource, IAdminCl
         return target;
     }
 
-    /// <summary>Throttles name brokers, and remote storage is something that a cluster has or lacks.</summary>
+    /// <summary>Throttles name brokers, and a cluster may lack remote storage and the settings that only Sluice has.</summary>
     private static bool IsOfCluster(string setting) =>
         setting.EndsWith(".throttled.replicas", StringComparison.Ordinal) || setting.StartsWith("remote.", StringComparison.Ordinal)
+        || setting.StartsWith("sluice.", StringComparison.Ordinal)
         || setting.StartsWith("local.retention.", StringComparison.Ordinal);
 
     private async Task<TopicDescription> CreateAsync(TopicDescription source, string name, ClusterDescription cluster, bool isOtherCluster)

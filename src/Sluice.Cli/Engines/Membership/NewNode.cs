@@ -1,3 +1,4 @@
+using Sluice.Metadata.Keeping;
 using Sluice.Metadata.Voters;
 
 namespace Sluice.Cli.Engines.Membership;
@@ -44,6 +45,7 @@ internal sealed record NewNode(int Id, NodePlace Place)
             [GrowingCluster.Setting] = nodes < 3 ? "true" : "false",
             ["sluice.balance.enable"] = "true",
             ["sluice.sasl.revocation.enable"] = "true",
+            [KeepingRules.RetentionSetting] = KeepingRules.UsualRetentionMs,
             ["sluice.quorum.founding.needs.all"] = "true",
             [VoterRule.Setting] = "true",
 

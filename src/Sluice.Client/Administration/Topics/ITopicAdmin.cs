@@ -29,6 +29,23 @@ public interface ITopicAdmin
     /// <summary>Deletes topics with all of their records.</summary>
     Task<IReadOnlyList<AdminResult<string>>> DeleteTopicsAsync(IEnumerable<string> names, CancellationToken cancellationToken = default);
 
+    /// <summary>Returns the deleted topics that can be restored. Apache Kafka keeps none.</summary>
+    Task<DeletedTopicList> ListDeletedTopicsAsync(CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    /// <summary>
+    /// Restores a deleted topic with its records, its settings and the positions of its groups. It waits for the brokers and open
+    /// transactions that it needs, and returns when every partition serves all its records.
+    /// </summary>
+    /// <param name="id">The id from <see cref="ListDeletedTopicsAsync"/>.</param>
+    /// <param name="name">The name that the topic gets: its old one, or another.</param>
+    /// <param name="acceptLoss">True to restore what is left if records are missing, and to abort transactions that are still open.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    Task RestoreTopicAsync(Uuid id, string name, bool acceptLoss = false, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Gives up a deleted topic for good. The brokers then remove its records from their disks and from tiered storage.</summary>
+    Task PurgeTopicAsync(Uuid id, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
     /// <summary>Returns the names of all topics, sorted.</summary>
     /// <param name="includeInternal">True for also those that Kafka itself uses, such as <c>__consumer_offsets</c>.</param>
     /// <param name="cancellationToken">Ends the call.</param>

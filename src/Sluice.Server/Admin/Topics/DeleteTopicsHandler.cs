@@ -1,6 +1,10 @@
+using Sluice.Metadata.Acls;
 using Sluice.Metadata.Controller;
+using Sluice.Metadata.Keeping;
+using Sluice.Metadata.Records;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Network.Authorization;
 using Sluice.Server.Quorum;
 using Sluice.Server.Quorum.Controllers;
 using Sluice.Server.Requests;
@@ -12,13 +16,22 @@ internal sealed class DeleteTopicsHandler(MetadataDriver driver) : ControllerHan
 {
     public override ApiKey Key => ApiKey.DeleteTopics;
 
-    protected override ControllerResult<DeleteTopicsResponse> Decide(ControllerTurn turn, DeleteTopicsRequest request, short version) =>
-        turn.Controller.Topics.Delete(request, version, turn.PartitionQuota, new(turn.Access.AllowsExtra, turn.Access.AllowsTopic));
+    protected override ControllerResult<DeleteTopicsResponse> Decide(ControllerTurn turn, DeleteTopicsRequest request, short version)
+    {
+        if (KeptTopicDecisions.Concerns(request)) return DecideOnKept(turn, request);
+        Access access = turn.Access;
+        ControllerResult<DeleteTopicsResponse> result =
+            turn.Controller.Topics.Delete(request, version, turn.PartitionQuota, new(access.AllowsExtra, access.AllowsTopic));
+        foreach (MetadataRecord record in result.Records)
+            KeepingRules.Keep(turn.Controller.View, (RemoveTopicRecord)record.Message, access.Caller.Principal.ToString(), turn.NowMs);
+        return result;
+    }
 
     protected override int TimeoutMs(DeleteTopicsRequest request) => request.TimeoutMs;
 
     protected override DeleteTopicsResponse Refuse(DeleteTopicsRequest request, ErrorCode error)
     {
+        if (KeptTopicDecisions.Concerns(request)) return KeptTopicDecisions.Respond(new(error, MessageOf(error)));
         var response = new DeleteTopicsResponse();
         foreach (string name in request.TopicNames)
         {
@@ -35,5 +48,27 @@ internal sealed class DeleteTopicsHandler(MetadataDriver driver) : ControllerHan
             });
         }
         return response;
+    }
+
+    private static ControllerResult<DeleteTopicsResponse> DecideOnKept(ControllerTurn turn, DeleteTopicsRequest request)
+    {
+        Access access = turn.Access;
+        (AclOperation Operation, AclResourceType Type, string Name) lastDenied = (default, default, "");
+        var rights = new KeptTopicRights(
+            access.Caller.Principal.ToString(), (operation, name) => Allows(operation, AclResourceType.Topic, name),
+            operation => Allows(operation, AclResourceType.Cluster, AclNames.Cluster));
+        ControllerResult<DeleteTopicsResponse> result = turn.Controller.KeptTopics.Decide(request, rights, turn.PartitionQuota);
+
+        // One permission may stand in for another, so only the denial that has decided is logged.
+        if ((ErrorCode)result.Response.Responses[0].ErrorCode is ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed)
+            _ = access.IsAllowed(lastDenied.Operation, lastDenied.Type, lastDenied.Name);
+        return result;
+
+        bool Allows(AclOperation operation, AclResourceType type, string name)
+        {
+            bool isAllowed = access.Decide(type, name).Allows(operation);
+            if (!isAllowed) lastDenied = (operation, type, name);
+            return isAllowed;
+        }
     }
 }

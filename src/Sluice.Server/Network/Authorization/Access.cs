@@ -106,14 +106,16 @@ internal readonly struct Access
         return grants.Allows(AclOperation.Describe) ? grants.OperationsOn(AclResourceType.Cluster) : 0;
     }
 
-    private bool IsAllowed(AclOperation operation, AclResourceType type, string name)
+    /// <summary>Decides on one operation, and logs the decision.</summary>
+    public bool IsAllowed(AclOperation operation, AclResourceType type, string name)
     {
         AclGrants grants = Decide(type, name);
         _node?.Audit.OnDecided(this, operation, type, name, grants);
         return grants.Allows(operation);
     }
 
-    private AclGrants Decide(AclResourceType type, string name) =>
+    /// <summary>Returns all that the caller may do with a resource, whatever the API needs.</summary>
+    public AclGrants Decide(AclResourceType type, string name) =>
         _node?.Authorizer.Decide(Acls, Caller.Principal, Caller.Address, type, name) ?? AclGrants.Everything;
 
     /// <summary>What the row doesn't mention is not allowed.</summary>

@@ -46,6 +46,7 @@ internal sealed class ControllerTasks
             new ActionTimer(lane =>
             {
                 ElectBestLogs(lane);
+                PurgeExpiredTopics(lane);
                 balancer.Turn(lane);
                 voters.Turn(lane);
             }, SessionCheckMs),
@@ -113,6 +114,12 @@ internal sealed class ControllerTasks
         if (_driver.Active is not { } active) return;
         _driver.TryAppend(active.Controller.Brokers.ElectBestLogs(lane.Now));
         _waits.Look(active.Controller.Brokers.LeaderWaits);
+    }
+
+    private void PurgeExpiredTopics(Lane lane)
+    {
+        if (_driver.Active is { Controller.Image.KeptTopics.IsEmpty: false } active)
+            _driver.TryAppend(active.Controller.KeptTopics.PurgeExpired(_standing.ExpiryTimeMs(lane.Now, lane.NowMs)));
     }
 
     private void RemoveExpiredTokens(Lane lane)

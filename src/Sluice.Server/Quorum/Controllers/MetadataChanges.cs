@@ -23,7 +23,8 @@ internal static class MetadataChanges
         int leftOut = 0;
         foreach (MetadataRecord record in records)
         {
-            string? line = Describe(record, before.Topics, after.Topics) ?? DescribeAcl(record, before.Security, after.Security);
+            string? line = Describe(record, before.Topics, after.Topics) ?? DescribeAcl(record, before.Security, after.Security)
+                ?? DescribePurge(record, before.KeptTopics);
             if (line is null) continue;
             if (lines.Count < MaxLines) lines.Add(line);
             else leftOut++;
@@ -34,8 +35,16 @@ internal static class MetadataChanges
         return lines;
     }
 
+    private static string? DescribePurge(MetadataRecord record, KeptTopicsImage before)
+    {
+        if (record.Message is not NoOpRecord { PurgedTopics: [var first, ..] ids } || before.Find(first) is not { } topic) return null;
+        string others = ids.Count > 1 ? $", and {ids.Count - 1} more" : "";
+        return $"The deleted topic {Quote(topic.Name)} with the id {topic.Id} was purged{others}.";
+    }
+
     private static string? Describe(MetadataRecord record, TopicsImage before, TopicsImage after) => record.Message switch
     {
+        TopicRecord { RestoredPartitions: not null } back => $"Topic {Quote(back.Name)} with the id {back.TopicId} was restored.",
         TopicRecord created when after.Find(created.TopicId) is { } topic =>
             $"Topic {Quote(topic.Name)} was created with the id {topic.Id}. "
             + $"Partitions: {topic.Partitions.Length}, replicas: {topic.Partition(0)?.Replicas.Length}.",
@@ -44,7 +53,8 @@ internal static class MetadataChanges
         PartitionRecord added when before.Find(added.TopicId) is { } topic && added.PartitionId == topic.Partitions.Length =>
             $"Topic {Quote(topic.Name)} has {after.Find(topic.Id)?.Partitions.Length} partitions now, instead of {added.PartitionId}.",
         RemoveTopicRecord removed when before.Find(removed.TopicId) is { } topic =>
-            $"Topic {Quote(topic.Name)} with the id {topic.Id} was deleted.",
+            $"Topic {Quote(topic.Name)} with the id {topic.Id} was deleted."
+            + (removed.KeptUntilMs > 0 ? $" It can be restored for {(removed.KeptUntilMs - removed.DeletedAtMs) / 60_000} minutes." : ""),
         UserScramCredentialRecord user => $"The {ScramAlgorithm.Find(user.Mechanism)} password of {Quote(user.Name)} was set.",
         RemoveUserScramCredentialRecord user => $"The {ScramAlgorithm.Find(user.Mechanism)} password of {Quote(user.Name)} was removed.",
         DelegationTokenRecord token =>

@@ -54,6 +54,7 @@ internal sealed class BrokerLifecycle
     private bool _isFenced = true;
     private bool _wantsShutdown;
     private bool _isLoadWanted;
+    private long _keptVersion; // of the report that the controller has
 
     public BrokerLifecycle(
         MetadataDriver metadata, BrokerSettings settings, string clusterId, IReadOnlyList<LogDirectory> directories, IRandomSource random,
@@ -94,6 +95,9 @@ internal sealed class BrokerLifecycle
 
     /// <summary>Adds the sizes of disks and replicas to a heartbeat. Only a controller that balances the cluster asks for them.</summary>
     public required Action<BrokerHeartbeatRequest> AddLoad { get; init; }
+
+    /// <summary>Adds the logs of deleted topics to a heartbeat, unless the version that the controller has is the latest.</summary>
+    public required Action<BrokerHeartbeatRequest, long> AddKeptReplicas { get; init; }
 
     private bool IsStopping => _onResponseWhileStopping is not null;
 
@@ -315,6 +319,7 @@ internal sealed class BrokerLifecycle
             BrokerHeartbeatRequest request = DescribeState(owner.WantsFence);
             if (owner._isLoadWanted) owner.AddLoad(request);
             owner._isLoadWanted = false;
+            owner.AddKeptReplicas(request, owner._keptVersion);
             return request;
         }
 
@@ -344,6 +349,7 @@ internal sealed class BrokerLifecycle
         {
             owner.HeardAt = lane.Now;
             owner._isLoadWanted = response.WantsLoad;
+            owner._keptVersion = response.KeptReplicasVersion;
             if (response.ErrorCode == (short)ErrorCode.StaleBrokerEpoch) owner.BrokerEpoch = -1;
             owner._isFenced = response.ErrorCode != 0 || response.IsFenced;
             if (response.ShouldShutDown && owner.IsStopping) owner.EndHeartbeats(lane);

@@ -43,6 +43,7 @@ internal sealed class NodeRegistration(
             });
         }
 
+        request.Features.Add(new() { Name = KeptTopicsImage.Feature, MaxSupportedVersion = 1 });
         return request;
     }
 
@@ -79,6 +80,7 @@ internal sealed class NodeRegistration(
             });
         }
 
+        request.Features.Add(new() { Name = KeptTopicsImage.Feature, MaxSupportedVersion = 1 });
         return request;
     }
 

@@ -18,7 +18,9 @@ internal sealed class DeletedTopicSweep(TieredStorage tiering, long intervalMs)
     public void BeginIfDue(MetadataImage image, Lane lane)
     {
         if (_seen is not null && !ReferenceEquals(_seen.Topics, image.Topics))
-            _isWanted |= _seen.Topics.ByName.Values.Any(topic => image.Topics.Find(topic.Id) is null);
+            _isWanted |= !_seen.Topics.ById.Keys.All(IsNeeded);
+        if (_seen is not null && !ReferenceEquals(_seen.KeptTopics, image.KeptTopics))
+            _isWanted |= !_seen.KeptTopics.ById.Keys.All(IsNeeded);
         _seen = image;
         if (lane.Now < _earliestAt) return;
         if (!_isWanted && !ListingPause.IsOver(lane.Now.MsSince(_endedAt), intervalMs, tiering.Tier.FolderCount)) return;
@@ -28,7 +30,7 @@ internal sealed class DeletedTopicSweep(TieredStorage tiering, long intervalMs)
             int count = 0;
             bool succeeded = tiering.Attempts.Try(
                 RemoteWork.Delete, partition: null,
-                () => count = tiering.Tier.DeleteUnknownTopics(image.Provenance.Offset, id => image.Topics.Find(id) is not null));
+                () => count = tiering.Tier.DeleteUnknownTopics(image.Provenance.Offset, IsNeeded));
             if (count > 0) tiering.Log.RemoteTopicsDeleted(count);
             lane.Post(_ =>
             {
@@ -37,5 +39,7 @@ internal sealed class DeletedTopicSweep(TieredStorage tiering, long intervalMs)
                 (_endedAt, _earliestAt) = (lane.Now, lane.Now.PlusMs(intervalMs));
             });
         });
+
+        bool IsNeeded(Uuid id) => image.Topics.Find(id) is not null || image.KeptTopics.Find(id) is not null;
     }
 }

@@ -59,8 +59,8 @@ internal sealed class TieredStorage
         RemoteStores.Open(view.Current.Settings, seams) is { } store ? new(store, seams, view, housekeeping, hasSession, fault) : null;
 
     /// <exception cref="IOException">The replica is not served any more.</exception>
-    public RemoteLog Open(Partition partition) =>
-        Tier.Open(partition.Log ?? throw new IOException($"{partition.Name} has left this broker."), partition.TopicId);
+    public RemoteLog Open(Partition partition) => Tier.Open(
+        partition.Log ?? throw new IOException($"{partition.Name} has left this broker."), partition.TopicId, partition.FirstTopicName);
 
     public void Start() => _schedule.Start();
 

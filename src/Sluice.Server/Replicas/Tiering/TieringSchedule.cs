@@ -53,7 +53,8 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
                 if (partition?.Log is not { } log || _replicas.ContainsKey(partition)) continue;
                 bool isTiered;
                 using (log.Lock.EnterScope()) isTiered = log.Settings.IsTiered || log.Settings.DeletesRemote || log.BeginsRemotely;
-                if (isTiered) _replicas.Add(partition, new TieredReplica(tiering, partition, tiering.Tier.Open(log, topic.Id)));
+                if (!isTiered) continue;
+                _replicas.Add(partition, new TieredReplica(tiering, partition, tiering.Tier.Open(log, topic.Id, partition.FirstTopicName)));
             }
         }
     }

@@ -23,6 +23,7 @@ internal sealed class ShareCoordinator(
 {
     private Dictionary<ProcessorLoop, ShareStateClient> _clients = [];
     private TopicsImage? _topics;
+    private KeptTopicsImage? _kept;
     private ClusterImage? _brokers;
 
     public BrokerLinks Links => links;
@@ -76,8 +77,9 @@ internal sealed class ShareCoordinator(
     public void OnImageApplied(MetadataImage image)
     {
         if (image.Topics.Find(InternalTopics.ShareStates) is null) return;
-        if (ReferenceEquals(_topics, image.Topics) && ReferenceEquals(_brokers, image.Cluster)) return;
-        (_topics, _brokers) = (image.Topics, image.Cluster);
+        bool hasSameTopics = ReferenceEquals(_topics, image.Topics) && ReferenceEquals(_kept, image.KeptTopics);
+        if (hasSameTopics && ReferenceEquals(_brokers, image.Cluster)) return;
+        (_topics, _kept, _brokers) = (image.Topics, image.KeptTopics, image.Cluster);
         foreach (LoopShards shards in Loops)
         {
             shards.Lane.Post(_ =>

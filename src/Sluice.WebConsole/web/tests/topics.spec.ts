@@ -69,3 +69,16 @@ test("a form shows why the cluster refuses it, and keeps what was typed", async 
   await page.keyboard.press("Escape");
   await expect(page.getByRole("button", { name: "Create topic" })).toBeFocused();
 });
+
+test("a deleted topic is restored under another name", async ({ page, node, inspect }) => {
+  await node.api("POST", "topics", { name: "mistake", partitions: 2 });
+  await node.api("DELETE", "topics/mistake");
+  await page.goto("/topics");
+  await page.getByRole("link", { name: "Deleted topics" }).click();
+  await expect(page.getByRole("button", { name: "Restore mistake" })).toBeVisible();
+  await inspect("deleted-topics");
+  await page.getByRole("button", { name: "Restore mistake" }).click();
+  await page.getByLabel("Name", { exact: true }).fill("forgiven");
+  await page.getByRole("button", { name: "Restore", exact: true }).click();
+  await expect(page.getByRole("heading", { name: "forgiven" })).toBeVisible();
+});

@@ -12,6 +12,7 @@ import { QuorumPage } from "../quorum/QuorumPage";
 import { SchemaPage } from "../schemas/SchemaPage";
 import { SchemasPage } from "../schemas/SchemasPage";
 import { SettingsPage } from "../settings/SettingsPage";
+import { DeletedTopicsPage } from "../topics/DeletedTopicsPage";
 import { TopicPage } from "../topics/TopicPage";
 import { TopicsPage } from "../topics/TopicsPage";
 import { TransactionsPage } from "../transactions/TransactionsPage";
@@ -33,6 +34,7 @@ export const areas: Area[] = [
     letter: "t",
     screens: {
       "/topics": () => <TopicsPage />,
+      "/deleted-topics": () => <DeletedTopicsPage />,
       "/topics/:topic": ({ topic }) => <TopicPage key={topic} topic={topic} />,
       "/topics/:topic/:tab": ({ topic, tab }) => <TopicPage key={topic} topic={topic} tab={tab} />,
     },

@@ -1,11 +1,12 @@
 import { useState } from "react";
-import { change, cli, format } from "../lib";
+import { change, cli, format, useApi } from "../lib";
 import { FormDialog, Notice, TextField, toast } from "../ui";
-import type { TopicRow } from "./types";
+import type { DeletedTopics, TopicRow } from "./types";
 
 export function DeleteTopicDialog({ topic, onDeleted, onClose }: { topic: TopicRow; onDeleted?: () => void; onClose: () => void }) {
   const { name, records, groups } = topic;
   const [typed, setTyped] = useState("");
+  const retentionMs = useApi<DeletedTopics>("deleted-topics", { limit: 1 }).data?.retentionMs;
 
   async function remove() {
     await change("DELETE", `topics/${name}`);
@@ -24,7 +25,8 @@ export function DeleteTopicDialog({ topic, onDeleted, onClose }: { topic: TopicR
       onClose={onClose}
     >
       <Notice tone="warn">
-        This deletes the topic and its {records ? format.plural(records, "record") : "records"}, and can't be undone.
+        This deletes the topic and its {records ? format.plural(records, "record") : "records"}
+        {retentionMs ? `. You can restore it under “Deleted topics” for ${format.duration(retentionMs)}.` : ", and can't be undone."}
         {groups > 0 && ` It is read by ${format.plural(groups, "group")}.`}
       </Notice>
       <TextField label="Type the name of the topic to confirm" value={typed} onChange={setTyped} />

@@ -1,6 +1,6 @@
 import { useState } from "react";
 import { cli, format, useApi, useList, useParam, type Paged } from "../lib";
-import { actionsColumn, Button, Checkbox, Freshness, Loaded, Page, Search, Table, type Column } from "../ui";
+import { actionsColumn, Button, Checkbox, Freshness, Link, Loaded, Page, Search, Table, type Column } from "../ui";
 import { topicColumns, withTiered } from "./columns";
 import { CreateTopic, NoTopics } from "./CreateTopic";
 import { DeleteTopicDialog } from "./DeleteTopicDialog";
@@ -24,6 +24,7 @@ export function TopicsPage() {
       <div className="toolbar">
         <Search list={list} label="Search topics" />
         <Checkbox label="Show internal topics" checked={internal === "true"} onChange={shown => setInternal(shown ? "true" : "")} />
+        <Link to="/deleted-topics">Deleted topics</Link>
         <span className="actions muted">{topics.data && format.plural(topics.data.total, "topic")}</span>
       </div>
       <Loaded from={topics}>

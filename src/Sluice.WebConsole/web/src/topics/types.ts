@@ -41,3 +41,21 @@ export interface TopicDetails {
   groups: GroupRow[];
   freshness: Freshness;
 }
+
+export interface DeletedTopic {
+  name: string;
+  id: string;
+  partitions: number;
+  sizeBytes: number;
+  deletedAt: number;
+  deletedBy: string;
+  keptUntil: number;
+  obstacle: string | null;
+}
+
+export interface DeletedTopics {
+  items: DeletedTopic[];
+  total: number;
+  retentionMs: number;
+  notKeptReason: string | null;
+}

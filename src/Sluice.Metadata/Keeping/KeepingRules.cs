@@ -1,0 +1,61 @@
+using Sluice.Metadata.Controller;
+using Sluice.Metadata.Images;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Metadata.Keeping;
+
+/// <summary>Says which deleted topics are kept, and for how long.</summary>
+internal static class KeepingRules
+{
+    public const string RetentionSetting = "sluice.deleted.topic.retention.ms";
+    public const string ProtectionSetting = "sluice.deletion.protection";
+
+    /// <summary>Six hours, which new clusters are set up with.</summary>
+    public const string UsualRetentionMs = "21600000";
+
+    /// <summary>Limits the memory of all nodes, and the size of heartbeats. A topic and its settings count as partitions too.</summary>
+    public const int MaxPartitions = 30_000;
+
+    private const int CharactersPerPartition = 200;
+    private const int MarkersPerPartition = 8;
+
+    /// <summary>Returns why a deletion is final now, or null if the topic would be kept.</summary>
+    public static string? FindReasonNotToKeep(ControllerView view)
+    {
+        if (view.Layers.Long(RetentionSetting) == 0) return $"{RetentionSetting} is 0";
+        ClusterImage cluster = view.Image.Cluster;
+        int[] unable =
+        [
+            .. from broker in cluster.Brokers.Values where !broker.Features.ContainsKey(KeptTopicsImage.Feature) select broker.Id,
+            .. from node in cluster.Controllers.Values where !node.Features.ContainsKey(KeptTopicsImage.Feature) select node.Id,
+        ];
+        return unable.Length == 0 ? null : $"node {unable[0]} is registered with Apache Kafka or an earlier release of Sluice";
+    }
+
+    /// <summary>Marks a deletion as one that can be undone, if it can. Coordinators create their topics again by themselves.</summary>
+    public static void Keep(ControllerView view, RemoveTopicRecord record, string principal, long nowMs)
+    {
+        TopicImage topic = view.Image.Topics.Find(record.TopicId)!;
+        if (TopicNames.IsInternal(topic.Name) || FindReasonNotToKeep(view) is not null) return;
+        if (Weigh(topic.Partitions.Length, view.Image.Configs.Of(ConfigResource.Topic(topic.Name))) > MaxPartitions) return;
+        (record.DeletedAtMs, record.DeletedBy) = (nowMs, principal);
+        record.KeptUntilMs = nowMs + view.Layers.Long(RetentionSetting);
+    }
+
+    /// <summary>Returns the topics whose time is over, and the oldest ones if there are too many.</summary>
+    public static List<Uuid> FindExpired(KeptTopicsImage kept, long nowMs)
+    {
+        List<Uuid> expired = [];
+        long total = 0;
+        foreach (KeptTopic topic in kept.ById.Values.OrderByDescending(static topic => topic.DeletedAtMs))
+        {
+            bool isOver = topic.KeptUntilMs <= nowMs;
+            if (!isOver) total += Weigh(topic.Partitions.Length, topic.Configs) + (topic.Markers.Count / MarkersPerPartition);
+            if (isOver || total > MaxPartitions) expired.Add(topic.Id);
+        }
+        return expired;
+    }
+
+    private static long Weigh(int partitions, IReadOnlyDictionary<string, string> configs) =>
+        1 + partitions + (configs.Sum(static config => (long)config.Key.Length + config.Value.Length) / CharactersPerPartition);
+}

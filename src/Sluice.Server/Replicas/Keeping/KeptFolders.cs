@@ -1,0 +1,77 @@
+using Sluice.Metadata.Images;
+using Sluice.Storage.Directories;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Keeping;
+using Sluice.Storage.Logs;
+
+namespace Sluice.Server.Replicas.Keeping;
+
+/// <summary>
+/// Finds the logs of kept topics in one log directory when the node starts, and finishes what the last run has missed or only begun:
+/// it recovers, seals and renames them. Each step can be repeated after a crash.
+/// </summary>
+internal sealed class KeptFolders(
+    ReplicaServices services, MetadataImage image, LogDirectory directory, TopicLogSettings settings, long nowMs)
+{
+    private readonly List<(string Path, KeptLog Log)> _toRename = [];
+
+    public List<KeptLog> Logs { get; } = [];
+
+    /// <summary>True if the folder must be kept, or wait until the replica of its restored topic takes it.</summary>
+    public bool IsWanted(Uuid topicId, int partition) => KeptReplicas.IsWanted(image, services.NodeId, topicId, partition);
+
+    /// <summary>Adds a folder for which <see cref="IsWanted"/> is true.</summary>
+    /// <param name="entry">The folder.</param>
+    /// <param name="known">What the checkpoints say about it.</param>
+    /// <param name="hasCheckpoint">False if they have forgotten it.</param>
+    public void Add(PartitionDirectoryEntry entry, LogOpenState known, bool hasCheckpoint)
+    {
+        var file = KeptLogFile.Read(directory.Disk, entry.Path);
+        bool isRenamed = entry.Name.Kind == PartitionDirectoryKind.Deleted;
+        try
+        {
+            // A crash in a restore can leave a seal in the folder of a replica in use, so only that of a renamed folder counts.
+            if (!isRenamed || file is not { IsSealed: true }) file = Seal(entry, file?.Complete(known, hasCheckpoint) ?? known);
+        }
+        catch (DiskException failure) when (failure.IsLackOfSpace)
+        {
+            services.Log.LogNotKept(entry.Name.Partition, failure.Message);
+            services.Delete(new PendingDeletion(directory.RenameToDeleted(entry.Path, entry.Name.Partition), IsDirectory: true, 0));
+            return;
+        }
+        var log = new KeptLog(directory, entry.Name.Partition, known.TopicId, file);
+        if (isRenamed) Logs.Add(log);
+        else _toRename.Add((entry.Path, log));
+    }
+
+    /// <summary>Must be called after the checkpoints have forgotten the replicas, because new topics may then take their names.</summary>
+    public void FreeNames()
+    {
+        foreach ((string path, KeptLog log) in _toRename)
+        {
+            if (Logs.RemoveAll(older => older.TopicId == log.TopicId && older.Path == log.Path) > 0) services.Delete(log.Discard());
+            directory.Disk.Rename(path, log.Path);
+            Logs.Add(log);
+        }
+        if (_toRename.Count > 0) directory.Disk.SyncDirectory(directory.Path);
+    }
+
+    private KeptLogFile Seal(PartitionDirectoryEntry entry, LogOpenState opening)
+    {
+        TopicPartition name = entry.Name.Partition;
+        KeptTopic? topic = image.KeptTopics.Find(opening.TopicId);
+        KeptPartition? state = topic?.FindReplica(name.Partition, services.NodeId);
+        LogSettings ofTopic = topic is null ? settings.Of(image.Topics.Find(opening.TopicId)!.Name) : settings.Of(topic);
+        using var log = PartitionLog.OpenAt(entry.Path, directory, name, ofTopic, opening, nowMs);
+        var file = KeptLogFile.Of(log);
+
+        // After a power cut, nothing shows how many acknowledged records were not flushed.
+        bool hasAllWrites = opening.CleanShutdown || opening.IsSameBoot || services.Partitions.FlushBeforeAck;
+        bool hasLoss = log.FirstLostOffset is not null || file.EndOffset < opening.HighWatermark || log.Damage.Count > 0;
+        bool isIntact = hasAllWrites && !hasLoss && state?.MayBeIn(services.NodeId, directory.Id) == true;
+        log.Close(clean: true);
+        file = file.Seal(isIntact ? state!.LeaderEpoch : -1);
+        file.Write(directory.Disk, entry.Path);
+        return file;
+    }
+}

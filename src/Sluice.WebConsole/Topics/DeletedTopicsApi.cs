@@ -1,0 +1,55 @@
+using Sluice.WebConsole.Watching;
+
+namespace Sluice.WebConsole.Topics;
+
+/// <summary>Lists, restores and purges deleted topics.</summary>
+internal static class DeletedTopicsApi
+{
+    public static void Map(Routes routes)
+    {
+        routes.Get("deleted-topics", TopicsJson.Default.DeletedTopicsPage, ListAsync);
+        routes.Change("POST", "deleted-topics/{id}/restorations", RestoreAsync);
+        routes.Change("DELETE", "deleted-topics/{id}", PurgeAsync);
+    }
+
+    private static async Task<DeletedTopicsPage> ListAsync(Call call)
+    {
+        DeletedTopicList list = await call.Admin.ListDeletedTopicsAsync(call.Cancellation);
+        Page<DeletedTopicsPage.Row> page = call.List(list.Topics.Select(Describe), static row => row.Name, FindColumn);
+        return new DeletedTopicsPage(page.Items, page.Total, (long)list.Retention.TotalMilliseconds, list.NotKeptReason);
+    }
+
+    private static DeletedTopicsPage.Row Describe(DeletedTopic topic) => new(
+        topic.Name, topic.Id.ToString(), topic.Partitions, topic.SizeBytes, topic.DeletedAt.ToUnixTimeMilliseconds(), topic.DeletedBy,
+        topic.KeptUntil.ToUnixTimeMilliseconds())
+    {
+        Obstacle = topic.Obstacle,
+    };
+
+    private static Func<DeletedTopicsPage.Row, double?>? FindColumn(string name) => name switch
+    {
+        "size" => static row => row.SizeBytes,
+        "deleted" => static row => row.DeletedAt,
+        _ => null,
+    };
+
+    private static async Task RestoreAsync(Call call)
+    {
+        Uuid id = ReadId(call);
+        string name = (await call.ReadAsync(TopicsJson.Default.TopicRestoration)).Name ?? "";
+        if (NewTopic.FindNameProblem(name) is { } problem) throw new ProblemException(400, problem);
+        call.Audit($"restore the deleted topic {id} as {name}");
+        await call.Admin.RestoreTopicAsync(id, name, cancellationToken: call.Cancellation);
+        await call.Watch.ShowAsync(snapshot => snapshot.Topics.ContainsKey(name), call.Cancellation);
+    }
+
+    private static Task PurgeAsync(Call call)
+    {
+        Uuid id = ReadId(call);
+        call.Audit($"purge the deleted topic {id}");
+        return call.Admin.PurgeTopicAsync(id, call.Cancellation);
+    }
+
+    private static Uuid ReadId(Call call) =>
+        Uuid.TryParse(call.Path("id"), out Uuid id) && !id.IsZero ? id : throw new ProblemException(400, "This is not the id of a topic.");
+}

@@ -1,0 +1,35 @@
+using Sluice.Metadata.Keeping;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Stepped;
+
+/// <summary>The calls that list, restore and purge deleted topics.</summary>
+internal static class SteppedRestores
+{
+    public const short Version = 6;
+
+    private const int TimeoutMs = 5_000;
+
+    public static (string, string) Setting => (KeepingRules.RetentionSetting, KeepingRules.UsualRetentionMs);
+
+    public static DeleteTopicsRequest RestoreOf(Uuid id, string name, bool acceptsLoss = false) =>
+        new() { RestoreId = id, RestoreName = name, AcceptsLoss = acceptsLoss, TimeoutMs = TimeoutMs };
+
+    public static ErrorCode TryRestore(this SteppedClient client, Uuid id, string name, bool acceptsLoss = false) =>
+        client.Ask(RestoreOf(id, name, acceptsLoss));
+
+    public static ErrorCode Purge(this SteppedClient client, Uuid id) => client.Ask(new DeleteTopicsRequest { PurgeId = id });
+
+    public static List<DeleteTopicsResponseKeptTopic> ListKept(this SteppedClient client) =>
+        client.Call(new DeleteTopicsRequest { ListsKept = true }).KeptTopics!;
+
+    public static ErrorCode Ask(this SteppedClient client, DeleteTopicsRequest request) =>
+        (ErrorCode)client.Call(request).Responses[0].ErrorCode;
+
+    private static DeleteTopicsResponse Call(this SteppedClient client, DeleteTopicsRequest request)
+    {
+        request.TimeoutMs = TimeoutMs;
+        return client.Call<DeleteTopicsResponse>(ApiKey.DeleteTopics, Version, request);
+    }
+}
