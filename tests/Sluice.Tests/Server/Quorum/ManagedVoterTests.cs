@@ -91,6 +91,25 @@ public sealed class ManagedVoterTests
     }
 
     [Fact]
+    public void Voters_and_observers_restart_together_although_their_files_name_only_a_controller_that_is_gone()
+    {
+        RackedCluster cluster = Run("aabcc", voters: 1, running: 4);
+        Assert.Equal(ErrorCode.None, cluster[1].Connect().AlterBroker(1, ("cordoned.log.dirs", "*")));
+        WaitFor(cluster, 2, 3, 4);
+        cluster[5].Start();
+        ClusterFixture.WaitForBrokers(cluster.Nodes);
+        foreach (SteppedMember member in cluster.Nodes.Members) member.Kill();
+
+        for (int id = 2; id <= 5; id++)
+        {
+            cluster.Configure(id, ("controller.quorum.bootstrap.servers", "node-1:9093"));
+            cluster[id].Start();
+        }
+
+        Assert.True(cluster.Nodes.RunUntil(() => cluster.Nodes.Members.Skip(1).All(static member => member.IsServing)));
+    }
+
+    [Fact]
     public void A_node_that_was_only_a_broker_votes_once_it_has_the_controller_role()
     {
         var cluster = new RackedCluster("abc", voters: 1, DeadMs) { OnlyBrokers = { 3 } };
