@@ -154,7 +154,11 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
             ClusterDescription cluster = Describe(response.ClusterId, response.ControllerId, response.Brokers.Select(static broker =>
                 new BrokerDescription(broker.BrokerId, broker.Host, broker.Port, broker.Rack, broker.IsFenced)));
             return new(cluster, response.Findings?.ConvertAll(static found =>
-                new ReportedFinding(found.Kind, found.NodeId, found.IsProblem, found.Cause, found.Effect, found.Remedy)));
+                new ReportedFinding(found.Kind, found.NodeId, found.IsProblem, found.Cause, found.Effect, found.Remedy)))
+            {
+                ControllerRacks = response.ControllerRacks.DistinctBy(static one => one.NodeId)
+                    .ToDictionary(static one => one.NodeId, static one => one.Rack),
+            };
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion && !requests.UsesControllers)
         {

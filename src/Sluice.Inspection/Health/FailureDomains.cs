@@ -8,19 +8,22 @@ internal sealed class FailureDomains
 {
     private readonly Dictionary<int, string> _racks = [];
 
-    /// <param name="cluster">The brokers. A node that is no broker, or has no rack, fails alone.</param>
-    public FailureDomains(ClusterDescription cluster)
+    /// <param name="cluster">The brokers. A node whose rack is unknown fails alone.</param>
+    /// <param name="controllerRacks">The racks of dedicated controllers.</param>
+    public FailureDomains(ClusterDescription cluster, IEnumerable<KeyValuePair<int, string>>? controllerRacks = null)
     {
         foreach (BrokerDescription broker in cluster.Brokers)
         {
             if (!string.IsNullOrEmpty(broker.Rack)) _racks[broker.Id] = broker.Rack;
         }
         RackCount = _racks.Values.Distinct().Count();
+        foreach ((int id, string rack) in controllerRacks ?? []) _racks.TryAdd(id, rack);
     }
 
+    /// <summary>The number of racks that have brokers.</summary>
     public int RackCount { get; }
 
-    /// <summary>If all nodes are in one rack, nobody expects the cluster to outlast it.</summary>
+    /// <summary>If all brokers are in one rack, nobody expects the cluster to outlast it.</summary>
     public bool SpansRacks => RackCount > 1;
 
     public static int MajorityOf(int voters) => (voters / 2) + 1;

@@ -63,6 +63,8 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
         {
             Reports = reports.ToDictionary(static report => report.Broker.Id, static report => report.View.Findings ?? []),
             OlderBrokers = [.. from report in reports where report.View.Findings is null select report.Broker],
+            ControllerRacks =
+                reports.SelectMany(static report => report.View.ControllerRacks).DistinctBy(static one => one.Key).ToDictionary(),
             Storage = StorageHealth.Judge([.. from report in reports orderby report.Broker.Id select report.Storage]),
             Descriptions = [.. from report in reports where report.Storage.IsSuccess select report.Storage.Value!],
             Quorum = quorum?.Quorum,

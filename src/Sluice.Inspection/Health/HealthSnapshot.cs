@@ -11,6 +11,9 @@ internal sealed record HealthSnapshot(ClusterDescription Cluster)
     /// <summary>The brokers that have responded, but know no findings: Apache Kafka, and Sluice before 0.4.0.</summary>
     public IReadOnlyList<BrokerDescription> OlderBrokers { get; init; } = [];
 
+    /// <summary>The racks of dedicated controllers, as far as the brokers know them.</summary>
+    public IReadOnlyDictionary<int, string> ControllerRacks { get; init; } = new Dictionary<int, string>();
+
     public StorageHealth Storage { get; init; } = StorageHealth.Sound;
 
     /// <summary>What the brokers have said about themselves. It includes the clients that they refuse.</summary>

@@ -14,7 +14,7 @@ internal sealed class SingleFailures(HealthSnapshot snapshot)
 
     private const string AddController = "'kafka-metadata-quorum add-controller'";
 
-    private readonly FailureDomains _domains = new(snapshot.Cluster);
+    private readonly FailureDomains _domains = new(snapshot.Cluster, snapshot.ControllerRacks);
     private readonly int[] _brokers = [.. snapshot.Cluster.Brokers.Select(static broker => broker.Id)];
     private readonly int[] _voters = [.. snapshot.Quorum?.Voters.Select(static voter => voter.Id) ?? []];
 
@@ -58,6 +58,7 @@ internal sealed class SingleFailures(HealthSnapshot snapshot)
         }
 
         bool canBeManaged = snapshot.OlderBrokers.Count == 0 && _voters.All(_brokers.Contains);
+        if (!canBeManaged && failure.IsOfRack) return $"{goal} Move a controller to another rack, or add some with {AddController}.";
         if (!canBeManaged) return $"{goal} Start another controller, and run {AddController}.";
         if ((failure.IsOfRack ? _domains.RackCount : _brokers.Length) < LeastForMajority)
         {
@@ -65,7 +66,8 @@ internal sealed class SingleFailures(HealthSnapshot snapshot)
             return $"{goal} Run 'sluice cluster add {place}', or {AddController} if the cluster is not from 'cluster init'.";
         }
         return $"{goal} With 'sluice config set --all-brokers {VoterRule.Setting}=true', the controller chooses them "
-            + "within a minute, from the running nodes that have process.roles=broker,controller.";
+            + "within a minute, from the running nodes that have process.roles=broker,controller. "
+            + "Where controllers join by themselves, as with the Helm chart, add or move controllers instead.";
     }
 
     private IEnumerable<HealthFinding> JudgePartitions()

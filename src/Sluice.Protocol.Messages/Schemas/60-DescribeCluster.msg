@@ -33,6 +33,9 @@ response DescribeCluster key 60 v0-2 flexible v0+
     Rack      string?       =null
     IsFenced  bool          v2+
   ClusterAuthorizedOperations  int32         =-2147483648
+  ControllerRacks              []ControllerRack  v0+ tag10100  # only Sluice, with Findings: of the dedicated controllers that vote
+    NodeId  int32
+    Rack    string
   Metadata                     bytes?        v0+ tag10120 =null  # only Sluice: a snapshot, if the request has IncludeMetadata
   MetadataEndOffset            int64         v0+ tag10121
   AuditPage                    bytes?        v0+ tag10140 =null  # only Sluice, for AuditPage and AuditQuery

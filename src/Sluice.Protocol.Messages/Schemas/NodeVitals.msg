@@ -35,4 +35,5 @@ data NodeVitals v0 flexible v0+
     Subject      string  # quoted
     IsAuthority  bool
     ExpiresAtMs  int64
+  ControllerRack     string  v0+ tag10101  # only of a dedicated controller, whose registration has no rack
   ClusterId          string  v0+ tag10120  # empty from release 0.3.0

@@ -5,6 +5,7 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network.Counters;
 using Sluice.Server.Runtime;
+using Sluice.Server.Settings;
 
 namespace Sluice.Server.Vitals;
 
@@ -40,6 +41,7 @@ internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadO
         {
             NodeId = services.Settings.NodeId,
             ClusterId = services.View.Current.ClusterId,
+            ControllerRack = services.Settings is { Roles: ProcessRoles.Controller, Rack: { } rack } ? rack : "",
             MetadataOffset = image.Provenance.Offset,
             IsRefusingClients = services.Standing.IsRefusingClients,
             ClockOffsetMs = services.Standing.IsClockWrong ? clockOffsetMs : 0,

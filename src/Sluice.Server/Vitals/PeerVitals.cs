@@ -39,6 +39,14 @@ internal sealed class PeerVitals
         .Where(latest => _tick - latest.Tick < FreshTicks)
         .ToImmutableSortedDictionary(static latest => latest.Vitals.NodeId, static latest => latest.Vitals);
 
+    /// <summary>A controller that is down keeps the rack that it has named last.</summary>
+    public (int NodeId, string Rack)[] ListControllerRacks() =>
+    [
+        .. from latest in _latest.Values
+           where latest.Vitals.ControllerRack.Length > 0
+           select (latest.Vitals.NodeId, latest.Vitals.ControllerRack),
+    ];
+
     /// <summary>
     /// Returns true if each active broker has sent vitals since it registered, whenever that was. A broker's epoch is the offset of its
     /// registration, so the vitals of an earlier process don't count: this one may be another release.

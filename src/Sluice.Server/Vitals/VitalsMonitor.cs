@@ -31,6 +31,7 @@ internal sealed class VitalsMonitor : ILaneOwner
     private LeaderGuard? _guard;
     private Instant _tickDue;
     private volatile byte[] _encoded = [];
+    private volatile (int NodeId, string Rack)[] _controllerRacks = [];
 
     public VitalsMonitor(VitalsServices services, Action<Lane, Exception> fault)
     {
@@ -46,6 +47,9 @@ internal sealed class VitalsMonitor : ILaneOwner
     public Lane Lane { get; }
 
     public CertificateMeter Certificates { get; }
+
+    /// <summary>The racks of the dedicated controllers that vote, which the metadata lacks. Can be read from any lane.</summary>
+    public IReadOnlyList<(int NodeId, string Rack)> ControllerRacks => _controllerRacks;
 
     /// <summary>Begins to probe. Can be called once, from any lane.</summary>
     /// <param name="brokerLoops">The loops that serve clients and brokers. A node that is only a controller has none.</param>
@@ -121,6 +125,7 @@ internal sealed class VitalsMonitor : ILaneOwner
 
         _peers.EndTick(image, _services.Metadata.Voters);
         _peers.Add(own, image, _services.Metadata.Voters);
+        _controllerRacks = _peers.ListControllerRacks();
         HealthVerdict verdict = HealthVerdict.Judge(Survey(image));
         _blamedForLinks = verdict.BlamedForLinks;
         bool hasYoungLockout = verdict.Survey.HasYoungLockout;

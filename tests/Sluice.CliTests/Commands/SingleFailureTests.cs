@@ -45,6 +45,18 @@ public sealed class SingleFailureTests
     }
 
     [Fact]
+    public void Dedicated_controllers_that_share_a_rack_get_a_warning()
+    {
+        HealthSnapshot snapshot =
+            Snapshot("abc", "789", "123", 2) with { ControllerRacks = new Dictionary<int, string> { [7] = "a", [8] = "b", [9] = "b" } };
+
+        HealthFinding finding = Assert.Single(HealthJudge.Judge(snapshot).Findings);
+
+        Assert.Contains("quorum would not survive the loss of rack b.", finding.Cause, StringComparison.Ordinal);
+        Assert.Contains("Move a controller", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Apache_Kafka_is_not_advised_to_use_a_setting_of_Sluice()
     {
         HealthFinding finding = Assert.Single(HealthJudge.Judge(AsApacheKafka(Snapshot("---", "1", "123", 2))).Findings);

@@ -63,6 +63,10 @@ internal sealed class DescribeClusterHandler(Func<int> leaderId, VitalsMonitor v
         if (served == Brokers) AddBrokers(response, view.Image, context.Listener.Name, request.IncludeFencedBrokers);
         else AddControllers(response, view.Image, context.Listener.Name);
         if (request.IncludeFindings) response.Findings = ListFindings(context, view);
+        if (response.Findings is not null)
+        {
+            foreach ((int id, string rack) in vitals.ControllerRacks) response.ControllerRacks.Add(new() { NodeId = id, Rack = rack });
+        }
         context.Respond(response);
     }
 
