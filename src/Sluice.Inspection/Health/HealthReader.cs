@@ -76,7 +76,7 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
         // The first list may be from a broker that is cut off. Nobody has asked the brokers that it doesn't know of.
         BrokerDescription[] unasked = [.. snapshot.Cluster.Brokers.ExceptBy(cluster.Brokers.Select(IdOf), IdOf)];
         if (unasked.Length > 0) return await ReadAsync(snapshot.Cluster with { Brokers = [.. cluster.Brokers, .. unasked] }, stop);
-        Task<Dictionary<string, int>> minimums = ReadMinimumsAsync(snapshot.Topics ?? [], witnesses, stop);
+        Task<Dictionary<string, int>> minimums = ReadMinimumsAsync(snapshot, witnesses, stop);
         return await LookCloserAsync(snapshot, witnesses, quorum?.Messenger, stop) with { Minimums = await minimums };
     }
 
@@ -100,20 +100,19 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
     }
 
     /// <summary>Leaves out the topics whose settings the user may not read, because brokers log each refusal.</summary>
-    private async Task<Dictionary<string, int>> ReadMinimumsAsync(
-        IReadOnlyList<TopicDescription> topics, IAdminClient[] witnesses, CancellationToken stop)
+    private async Task<Dictionary<string, int>> ReadMinimumsAsync(HealthSnapshot snapshot, IAdminClient[] witnesses, CancellationToken stop)
     {
-        ConfigTarget[] replicated =
+        ConfigTarget[] targets =
         [
-            .. from topic in topics
-               where topic.Partitions.Any(static partition => partition.Replicas.Count > 1)
+            .. from topic in snapshot.Topics ?? []
+               where snapshot.Cluster.Brokers.Count > 1 || topic.Partitions.Any(static partition => partition.Replicas.Count > 1)
                where topic.AuthorizedOperations?.Contains(AclOperation.DescribeConfigs) != false
                select ConfigTarget.Topic(topic.Name),
         ];
         Dictionary<string, int> minimums = [];
-        if (replicated.Length == 0) return minimums;
+        if (targets.Length == 0) return minimums;
         var described = await AskAnyAsync(
-            MinimumSetting, witnesses, (witness, token) => witness.DescribeNamedConfigsAsync(replicated, [MinimumSetting], token), stop);
+            MinimumSetting, witnesses, (witness, token) => witness.DescribeNamedConfigsAsync(targets, [MinimumSetting], token), stop);
         foreach (var topic in described ?? [])
         {
             if (int.TryParse(topic.Value?.GetValueOrDefault(MinimumSetting)?.Value, CultureInfo.InvariantCulture, out int minimum))

@@ -22,7 +22,7 @@ internal sealed record HealthSnapshot(ClusterDescription Cluster)
     /// <summary>Null if no broker has described them.</summary>
     public IReadOnlyList<TopicDescription>? Topics { get; init; }
 
-    /// <summary>The <c>min.insync.replicas</c> of the topics with several replicas, as far as it could be read.</summary>
+    /// <summary>The <c>min.insync.replicas</c> of the topics that can have several replicas, as far as it could be read.</summary>
     public IReadOnlyDictionary<string, int> Minimums { get; init; } = new Dictionary<string, int>();
 
     public IReadOnlyList<PartitionReassignment> Moves { get; init; } = [];

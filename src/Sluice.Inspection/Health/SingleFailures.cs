@@ -123,7 +123,10 @@ internal sealed class SingleFailures(HealthSnapshot snapshot)
         string topic = topics is [var only] ? only : "TOPIC";
         if (needed >= ReplicationGrowth.FullFactor)
             return $"Leave a replica to spare: 'sluice topic alter {topic} -c min.insync.replicas=2', or raise its --replicas.";
-        int factor = Math.Clamp(_brokers.Length, needed + 1, ReplicationGrowth.FullFactor);
+
+        // With a second replica, a minimum of 2 would begin to count, and each restart would stop the writes.
+        int minimum = Math.Max(needed, topics.Max(name => snapshot.Minimums.GetValueOrDefault(name)));
+        int factor = minimum > 1 ? ReplicationGrowth.FullFactor : Math.Clamp(_brokers.Length, 2, ReplicationGrowth.FullFactor);
         string command = $"'sluice topic alter {(topics.Length == 1 ? topic : "--all")} --replicas {factor}'";
         return factor > _brokers.Length ? $"Add a broker, and run {command}." : $"Run {command}.";
     }

@@ -26,6 +26,8 @@ public sealed class SingleFailureTests
     [InlineData("aaabbbccc", "12345", "147", 2, "quorum-needs-rack", "loss of rack a.", "sluice.quorum.manage.voters=true")]
     [InlineData("aabb", "1234", "13", 1, "quorum-needs-rack", "racks a, b.", "sluice cluster add HOST/RACK")]
     [InlineData("abc", "123", "2", 2, "partitions-need-node", "loss of node 2: t.", "Run 'sluice topic alter t --replicas 3'")]
+    [InlineData("--", "789", "2", 1, "partitions-need-node", "loss of node 2: t.", "Run 'sluice topic alter t --replicas 2'")]
+    [InlineData("--", "789", "2", 2, "partitions-need-node", "loss of node 2: t.", "Add a broker")]
     [InlineData("abcaa", "123", "145", 2, "partitions-need-rack", "loss of rack a: t.", "Run 'sluice cluster balance'")]
     [InlineData("abca-", "123", "14", 1, "partitions-need-rack", "loss of rack a: t.", "Set broker.rack on node 5")]
     [InlineData("---", "123", "13", 2, "writes-need-node", "nodes 1, 3: t.", "Run 'sluice topic alter t --replicas 3'")]
