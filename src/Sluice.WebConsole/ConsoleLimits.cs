@@ -3,11 +3,8 @@ namespace Sluice.WebConsole;
 /// <summary>The bounds that keep visitors from taking memory, descriptors or processor time from the broker.</summary>
 internal static class ConsoleLimits
 {
-    /// <summary>Calls, downloads and sockets must be fewer than half of this, as their connections never make room for others.</summary>
-    public const int Connections = 96;
     public const int Calls = 12;
     public const int Downloads = 3;
-    public const int Sockets = 32;
     public const int Subscriptions = 128;
     public const int SubscriptionsPerSocket = 16;
     public const int Arguments = 32;
@@ -17,7 +14,6 @@ internal static class ConsoleLimits
     public const int Logins = 4;
     public const int WrongLoginsPerAddress = 5;
     public const int WrongLogins = 100;
-    public const int Users = 16;
     public const int SessionsPerUser = 16;
     public const int ProviderResponseBytes = 1024 * 1024;
 

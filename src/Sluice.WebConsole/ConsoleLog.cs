@@ -43,4 +43,8 @@ internal static partial class ConsoleLog
     [LoggerMessage(9413, LogLevel.Warning, "The console reaches the cluster without SASL, so all who log in at {Issuer} have the rights of "
         + "the console's own user. Use a listener with SASL to let ACLs decide for each person.")]
     public static partial void PeopleShareUser(ILogger log, string issuer);
+
+    [LoggerMessage(9414, LogLevel.Warning, "Console: \"{User}\" was logged out to make room, because {Users} users are logged in. "
+        + "Run another console, or see \"What it costs\" in docs/console.md.")]
+    public static partial void UserEvicted(ILogger log, string user, int users);
 }

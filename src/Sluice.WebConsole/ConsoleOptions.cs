@@ -78,6 +78,8 @@ public sealed class ConsoleOptions
 
     internal bool IsLocal => !Address.IsRemote && Listeners.All(listener => listener.IsLoopback);
 
+    internal ConsoleCapacity Capacity { get; set; } = ConsoleCapacity.Min;
+
     internal ConsoleMemory Memory { get; set; } = ConsoleMemory.ForProcess();
 
     /// <summary>Tests add routes of their own.</summary>

@@ -6,15 +6,17 @@ namespace Sluice.WebConsole;
 /// <summary>A running web console. Its start only opens the ports: routes, files and clients come when they are needed.</summary>
 public sealed class ConsoleServer : IAsyncDisposable
 {
-    /// <summary>The most connections of browsers.</summary>
-    public const int MaxConnections = ConsoleLimits.Connections;
+    /// <summary>The most connections of browsers at the smallest capacity.</summary>
+    public const int MaxConnections = ConsoleCapacity.MinUsers * ConsoleCapacity.ConnectionsPerUser;
 
     private readonly SessionStore _sessions;
     private readonly RequestGate _gate;
-    private readonly WebServer _server = new(MaxConnections);
+    private readonly WebServer _server;
 
     private ConsoleServer(ConsoleOptions options)
     {
+        Usage = new ConsoleUsage { SocketSlots = new(options.Capacity.Sockets) };
+        _server = new WebServer(options.Capacity.Connections);
         _sessions = new SessionStore(options, Usage);
         _gate = new RequestGate(options, _sessions, Usage);
         _server.Limits.MaxRequestBodySize = ConsoleLimits.BodyBytes;
@@ -24,7 +26,7 @@ public sealed class ConsoleServer : IAsyncDisposable
     /// <inheritdoc cref="WebServer.Addresses"/>
     public IReadOnlyList<string> Addresses => _server.Addresses;
 
-    public ConsoleUsage Usage { get; } = new();
+    public ConsoleUsage Usage { get; }
 
     /// <exception cref="ArgumentException">See <see cref="ConsoleOptions.MissingLogin"/>.</exception>
     /// <exception cref="IOException">A port cannot be opened.</exception>

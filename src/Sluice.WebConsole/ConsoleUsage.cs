@@ -22,7 +22,7 @@ public sealed class ConsoleUsage
 
     public int Subscriptions => SubscriptionSlots.Taken;
 
-    internal Slots SocketSlots { get; } = new(ConsoleLimits.Sockets);
+    internal Slots SocketSlots { get; init; } = new(ConsoleCapacity.Min.Sockets);
 
     internal Slots SubscriptionSlots { get; } = new(ConsoleLimits.Subscriptions);
 

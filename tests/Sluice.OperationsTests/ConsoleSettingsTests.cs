@@ -80,7 +80,7 @@ public sealed class ConsoleSettingsTests
         broker.Start();
         var dialer = new ConsoleDialer(Read("SSL", "SSL").Listeners, new Dictionary<string, IPEndPoint>());
         List<Stream> open = [];
-        while (open.Count < ConsoleDialer.MaxConnections) await DialAsync();
+        while (open.Count < dialer.MaxConnections) await DialAsync();
         await Assert.ThrowsAsync<IOException>(DialAsync);
         await open[0].DisposeAsync();
         await DialAsync();

@@ -92,6 +92,7 @@ internal sealed class ConsoleCommand : FriendlyCommand
         ConsoleOptions options = ConsoleStart.CreateOptions([listener], cluster.Properties, FindTlsSetting, log);
         options.Password = run.Terminal.GetVariable(PasswordVariable);
         options.ReadOnly = run.Get(_readOnly) ? true : run.Get(_allowChanges) ? false : null;
+        options.Capacity = Machine.CapacityOfConsole(isInNode: false);
         _signOn.Apply(run, options);
         return options;
 

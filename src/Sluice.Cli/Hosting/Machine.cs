@@ -10,6 +10,7 @@ using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Reopening;
 using Sluice.Storage.Remote;
+using Sluice.WebConsole;
 
 namespace Sluice.Cli.Hosting;
 
@@ -19,6 +20,8 @@ internal static class Machine
     public const int MaxRegistryConnections = 16384;
 
     private const string ReceiveBuffer = "socket.receive.buffer.bytes";
+
+    private static int MinRoomForConsole => ConsoleCapacity.Min.Descriptors * 3 / 2;
 
     /// <summary>Creates the disk that <c>sluice.log.disk</c> names.</summary>
     public static IDisk Disk(BrokerSettings settings) =>
@@ -48,7 +51,7 @@ internal static class Machine
         if (!OperatingSystem.IsLinux()) return DescriptorShares.Unlimited;
         long limit = ProcessCalls.DescriptorLimit().Value;
         bool hasConsole = settings.Console.Listeners.Count > 0 && HasRoomForConsole(settings);
-        int leastLimit = LeastLimit(settings, hasAgent) + (hasConsole ? ConsoleHost.Descriptors : 0);
+        int leastLimit = LeastLimit(settings, hasAgent) + (hasConsole ? CapacityOfConsole(isInNode: true).Descriptors : 0);
         if (RegistryConnections(settings) is > 0 and int connections) leastLimit += connections + RegistryHost.OtherDescriptors;
         return limit >= leastLimit ? DescriptorShares.Of(limit, leastLimit) : throw new CommandFailedException(string.Create(
             CultureInfo.InvariantCulture,
@@ -56,16 +59,23 @@ internal static class Machine
             + $"many clients. Raise the limit (ulimit -n), then start again."));
     }
 
+    /// <summary>In a node, the console gets an eighth of the descriptors.</summary>
+    public static ConsoleCapacity CapacityOfConsole(bool isInNode)
+    {
+        long limit = OperatingSystem.IsLinux() ? ProcessCalls.DescriptorLimit().Value : long.MaxValue;
+        return ConsoleCapacity.For(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, limit / (isInNode ? 8 : 2));
+    }
+
     /// <summary>False if the console would leave too few descriptors for the broker.</summary>
     public static bool HasRoomForConsole(BrokerSettings settings) =>
-        !OperatingSystem.IsLinux() || ProcessCalls.DescriptorLimit().Value >= LeastLimit(settings) + (ConsoleHost.Descriptors * 3 / 2);
+        !OperatingSystem.IsLinux() || ProcessCalls.DescriptorLimit().Value >= LeastLimit(settings) + MinRoomForConsole;
 
     /// <summary>The schema registry gets a quarter of the descriptors that are to spare, or none if those are too few.</summary>
     public static int RegistryConnections(BrokerSettings settings)
     {
         if (settings.Registry.Listeners.Count == 0) return 0;
         if (!OperatingSystem.IsLinux()) return MaxRegistryConnections;
-        long share = (ProcessCalls.DescriptorLimit().Value - LeastLimit(settings) - (ConsoleHost.Descriptors * 3 / 2)) / 4;
+        long share = (ProcessCalls.DescriptorLimit().Value - LeastLimit(settings) - MinRoomForConsole) / 4;
         return share < RegistryHost.OtherDescriptors ? 0 : (int)Math.Min(share, MaxRegistryConnections);
     }
 

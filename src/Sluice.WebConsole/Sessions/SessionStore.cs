@@ -64,8 +64,7 @@ internal sealed class SessionStore : IAsyncDisposable
                 user = own[0].User;
             }
             if (own.Count >= ConsoleLimits.SessionsPerUser) End(own.MaxBy(one => one.IdleTime)!);
-            ILookup<ConsoleUser, Session> users = _sessions.ToLookup(one => one.User);
-            if (own.Count == 0 && users.Count >= ConsoleLimits.Users) End(users.MaxBy(all => all.Min(one => one.IdleTime))!.Contains);
+            if (own.Count == 0) MakeRoomForUser();
 
             var session = new Session(user, _options.Time) { Grant = grant };
             _sessions.Add(session);
@@ -90,6 +89,15 @@ internal sealed class SessionStore : IAsyncDisposable
             closed = Task.WhenAll(_closing);
         }
         await closed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private void MakeRoomForUser()
+    {
+        ILookup<ConsoleUser, Session> users = _sessions.ToLookup(session => session.User);
+        if (users.Count < _options.Capacity.Users) return;
+        ConsoleUser idlest = users.MaxBy(sessions => sessions.Min(session => session.IdleTime))!.Key;
+        ConsoleLog.UserEvicted(_options.Log, ConsoleLog.Escape(idlest.Name!), users.Count);
+        End(session => session.User == idlest);
     }
 
     private void End(Predicate<Session> isOver)

@@ -171,6 +171,7 @@ public sealed class LoginTests
     {
         var options = new ConsoleOptions { Listeners = [], Client = new() { BootstrapServers = "x:1" }, Time = _probes };
         options.Mechanisms = [SaslMechanism.Plain];
+        options.Capacity = new ConsoleCapacity(Users: 20);
         var usage = new ConsoleUsage();
         await using var store = new SessionStore(options, usage);
         Session[] tabs = [.. Enumerable.Range(0, ConsoleLimits.SessionsPerUser + 1).Select(_ => Open("alice", "old"))];
@@ -179,15 +180,27 @@ public sealed class LoginTests
 
         Session alice = Open("alice", "new");
         Assert.Equal(1, usage.Sessions);
-        for (int i = 0; i < ConsoleLimits.Users; i++) Open($"user{i}", "secret");
+        for (int i = 0; i < options.Capacity.Users; i++) Open($"user{i}", "secret");
         Assert.Null(store.Find(alice.Token));
-        Assert.Equal(ConsoleLimits.Users, usage.Sessions);
+        Assert.Equal(options.Capacity.Users, usage.Sessions);
 
         Session Open(string name, string password)
         {
             _probes.Advance(TimeSpan.FromSeconds(1));
             return store.Open(new ConsoleUser(options, name, (SaslMechanism.Plain, password)));
         }
+    }
+
+    [Theory]
+    [InlineData(128, 100_000, 16)]
+    [InlineData(1536, 100_000, 96)]
+    [InlineData(65_536, 100_000, 256)]
+    [InlineData(65_536, 2400, 100)]
+    public void The_number_of_users_follows_the_heap_and_the_descriptors(long heapMiB, long descriptors, int users)
+    {
+        var capacity = ConsoleCapacity.For(heapMiB << 20, descriptors);
+        Assert.Equal(users, capacity.Users);
+        Assert.True(capacity.Sockets + ConsoleLimits.Calls + ConsoleLimits.Downloads < capacity.Connections / 2);
     }
 
     private static async Task<int> TryAsync(TestConsole console, string user, string password) =>

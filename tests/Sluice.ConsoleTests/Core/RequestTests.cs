@@ -97,7 +97,7 @@ public sealed class RequestTests : IAsyncLifetime
     {
         using TestSocket socket = await _console.ConnectAsync();
         int port = _console.Http.BaseAddress!.Port;
-        TcpClient[] crowd = [.. Enumerable.Range(0, 2 * ConsoleLimits.Connections).Select(_ => new TcpClient("127.0.0.1", port))];
+        TcpClient[] crowd = [.. Enumerable.Range(0, 2 * ConsoleServer.MaxConnections).Select(_ => new TcpClient("127.0.0.1", port))];
         await _console.GetAsync("user");
         await Until.TrueAsync(() => crowd[0].Client.Poll(0, SelectMode.SelectRead));
         await socket.SendAsync(new { type = "subscribe", id = 1, feed = "count", credit = 1 });

@@ -49,7 +49,7 @@ public sealed class SocketTests : IAsyncLifetime
     [Fact]
     public async Task Sockets_are_limited()
     {
-        TestSocket[] sockets = await Task.WhenAll(Enumerable.Range(0, ConsoleLimits.Sockets).Select(_ => _console.ConnectAsync()));
+        TestSocket[] sockets = await Task.WhenAll(Enumerable.Range(0, ConsoleCapacity.Min.Sockets).Select(_ => _console.ConnectAsync()));
         await Assert.ThrowsAsync<WebSocketException>(_console.ConnectAsync);
         foreach (TestSocket socket in sockets) socket.Dispose();
     }

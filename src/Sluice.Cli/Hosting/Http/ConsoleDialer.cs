@@ -11,10 +11,10 @@ namespace Sluice.Cli.Hosting.Http;
 /// </summary>
 internal sealed class ConsoleDialer(ListenerSettings listeners, IReadOnlyDictionary<string, IPEndPoint> bound)
 {
-    public const int MaxConnections = 256;
-
     private readonly TcpDialer _tcp = new();
     private int _open;
+
+    public int MaxConnections { get; init; } = 256;
 
     /// <summary>Returns the address that clients are told for a listener.</summary>
     public ListenerEndpoint GetAdvertised(ListenerEndpoint listener)

@@ -9,9 +9,6 @@ namespace Sluice.Cli.Hosting.Http;
 /// <summary>Runs the web console beside a node. It starts when the node is ready, and if it cannot, the node goes on without it.</summary>
 internal sealed class ConsoleHost : IDisposable
 {
-    /// <summary>For the connections of browsers, those to brokers, and further assemblies.</summary>
-    public const int Descriptors = ConsoleServer.MaxConnections + ConsoleDialer.MaxConnections + 32;
-
     private readonly BrokerSettings _settings;
     private readonly ILogger _log;
     private readonly ConsoleOfNode? _checked;
@@ -37,7 +34,8 @@ internal sealed class ConsoleHost : IDisposable
                 ConsoleHostLog.NotAvailable(_log, _checked is null ? LogLevel.Information : LogLevel.Warning, obstacle);
                 return;
             }
-            var dialer = new ConsoleDialer(_settings.Listeners, bound);
+            console.Options.Capacity = Machine.CapacityOfConsole(isInNode: true);
+            var dialer = new ConsoleDialer(_settings.Listeners, bound) { MaxConnections = console.Options.Capacity.BrokerConnections };
             console.Options.Dial = dialer.DialAsync;
             if (console.Listener is { } listener) console.Options.Client.BootstrapServers = dialer.GetAdvertised(listener).Address;
             if (registry.Service is { } service) console.UseOwnRegistry(service.CreateHandler);

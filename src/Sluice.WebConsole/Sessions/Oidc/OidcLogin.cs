@@ -21,7 +21,7 @@ internal sealed class OidcLogin : IDisposable
     private const int ClusterAttempts = 9;
     private static readonly TimeSpan ClusterPause = TimeSpan.FromSeconds(1.5);
 
-    private readonly Slots _running = new(ConsoleLimits.Users);
+    private readonly Slots _running;
     private readonly ConsoleOptions _options;
     private readonly SessionCookies _cookies;
     private readonly OidcProvider _provider;
@@ -30,6 +30,7 @@ internal sealed class OidcLogin : IDisposable
     public OidcLogin(ConsoleOptions options, OidcSettings settings)
     {
         (_options, _cookies) = (options, new SessionCookies(options.Address));
+        _running = new Slots(options.Capacity.Users);
         _provider = new OidcProvider(settings, options.CreateProviderHandler());
         _validator = new IdTokenValidator(settings, _provider, options.Time);
     }
