@@ -5,7 +5,8 @@ internal sealed record BrokerReport(BrokerDescription Broker, ClusterFindingsDes
 {
     /// <summary>Returns null if the broker doesn't respond in time, or another cluster has its address now.</summary>
     public static async Task<BrokerReport?> ReadAsync(
-        IAdminClient admin, string clusterId, BrokerDescription broker, TimeSpan patience, TimeProvider time, CancellationToken stop)
+        IAdminClient admin, string clusterId, BrokerDescription broker, Error? clusterDenial, TimeSpan patience, TimeProvider time,
+        CancellationToken stop)
     {
         using var deadline = new CancellationTokenSource(patience, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
@@ -18,6 +19,7 @@ internal sealed record BrokerReport(BrokerDescription Broker, ClusterFindingsDes
 
             // A fenced broker is not in the metadata, so a client can't ask it for its storage.
             if (broker.IsFenced) return new BrokerReport(broker, view, new(broker.Id, new StorageDescription()));
+            if (clusterDenial is not null) return new BrokerReport(broker, view, new(broker.Id, null, clusterDenial));
             return new BrokerReport(broker, view, (await direct.DescribeStorageAsync([broker.Id], either.Token))[0]);
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException)

@@ -33,6 +33,9 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
     /// <summary>What could not be read, such as "the topics", with the error. That is null if the time has run out.</summary>
     public IReadOnlyDictionary<string, Error?> Unread => _unread;
 
+    /// <summary>If the user is known to lack Describe on the cluster, the result of all that needs it. Brokers log each denial.</summary>
+    public Error? ClusterDenial { get; init; }
+
     private TimeSpan StepLimit => TimeSpan.FromTicks(Math.Max(0, (limit - time.GetElapsedTime(_start)).Ticks) / 2);
 
     /// <summary>Returns null if no broker lists the brokers.</summary>
@@ -49,11 +52,16 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
         Task<BrokerReport?>[] asking =
         [
             .. cluster.Brokers.Select(broker => BrokerReport.ReadAsync(
-                admin, cluster.Id, broker, broker.IsFenced && FencedPatience < patience ? FencedPatience : patience, time, stop)),
+                admin, cluster.Id, broker, ClusterDenial,
+                broker.IsFenced && FencedPatience < patience ? FencedPatience : patience, time, stop)),
         ];
 
+        if (ClusterDenial is not null) _unread[QuorumPart] = ClusterDenial;
+
         // Each broker gets its turn, because it isn't known yet which of them hang.
-        Task<QuorumReport?> askingQuorum = TryAsync(QuorumPart, ListQuorumAttempts(asking), Math.Max(asking.Length + 1, Hedges), stop);
+        Task<QuorumReport?> askingQuorum = ClusterDenial is not null
+            ? Task.FromResult<QuorumReport?>(null)
+            : TryAsync(QuorumPart, ListQuorumAttempts(asking), Math.Max(asking.Length + 1, Hedges), stop);
         await Task.WhenAll([.. asking, (Task)askingQuorum]);
 
         BrokerReport[] reports = BrokerReport.SortByTrust((await Task.WhenAll(asking)).OfType<BrokerReport>());

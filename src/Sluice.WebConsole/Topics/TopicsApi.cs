@@ -62,7 +62,7 @@ internal static class TopicsApi
         WatchedGroup[] groups = [.. (await groupReader.ReadAsync([.. readers.Take(MostGroups)])).Values.Select(one => one.InTopic(name))];
         var topics = new TopicReader(reading, [description]);
         IEnumerable<int> leaders = description.Partitions.Select(static one => one.Leader).OfType<int>();
-        await Task.WhenAll(topics.ReadOffsetsAsync(), topics.ReadSizesAsync(leaders));
+        await Task.WhenAll(topics.ReadOffsetsAsync(), topics.ReadSizesAsync(leaders, isDenied: snapshot.ClusterDenial is not null));
         await groupReader.MeasureAsync(groups, topics);
         GroupRow[] rows = [.. groups.Select(one => call.Watch.Histories.AddTrend(one.ToRow(reading.Now)))];
         WatchedTopic topic = topics.Topics[name];

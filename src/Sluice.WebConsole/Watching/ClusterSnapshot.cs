@@ -14,6 +14,9 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
     /// <summary>What the health of a partition depends on, so that every page says the same about it.</summary>
     public PartitionRules Rules { get; init; } = PartitionRules.Plain;
 
+    /// <summary>Not null if the user lacks Describe on the cluster.</summary>
+    public Error? ClusterDenial { get; init; }
+
     public TopicRoles Roles { get; init; } = TopicRoles.Usual;
 
     public IReadOnlyDictionary<string, WatchedGroup> Groups { get; init; } = new Dictionary<string, WatchedGroup>();

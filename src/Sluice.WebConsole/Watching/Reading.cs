@@ -42,10 +42,17 @@ internal sealed class Reading(IAdminClient admin, TimeProvider time, Cancellatio
 
     /// <summary>Reads what <c>sluice cluster health</c> reads. Returns null if no broker responds.</summary>
     /// <param name="controllers">Another client, for what only a controller knows.</param>
-    public async Task<HealthSnapshot?> ReadHealthAsync(IAdminClient controllers)
+    /// <param name="clusterDenial">That of the last snapshot. It holds until the cluster lists the permission.</param>
+    public async Task<HealthSnapshot?> ReadHealthAsync(IAdminClient controllers, Error? clusterDenial = null)
     {
+        if (clusterDenial is not null)
+        {
+            IReadOnlyList<AclOperation>? allowed = await TryAsync("your permissions", admin.ListAuthorizedClusterOperationsAsync);
+            if (allowed?.Contains(AclOperation.Describe) == true) clusterDenial = null;
+        }
+
         // The reader gives half of its time to the first step.
-        var reader = new HealthReader(admin, controllers, TimeSpan.FromSeconds(2 * LimitSeconds), time);
+        var reader = new HealthReader(admin, controllers, TimeSpan.FromSeconds(2 * LimitSeconds), time) { ClusterDenial = clusterDenial };
         HealthSnapshot? snapshot = await reader.ReadAsync(cancellation);
         foreach ((string what, Error? error) in reader.Unread) NoteFailure(what, error, error?.Reason);
         return snapshot;

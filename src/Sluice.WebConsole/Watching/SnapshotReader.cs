@@ -11,7 +11,7 @@ internal static class SnapshotReader
         Reading reading, IAdminClient controllers, ClusterSnapshot before, EndOffsetHistory ends)
     {
         long start = reading.Now;
-        HealthSnapshot? examined = await reading.ReadHealthAsync(controllers);
+        HealthSnapshot? examined = await reading.ReadHealthAsync(controllers, before.ClusterDenial);
         if (examined is not { Cluster: var cluster, Topics: { } descriptions })
         {
             if (reading.LacksMemory)
@@ -43,7 +43,9 @@ internal static class SnapshotReader
         Dictionary<string, WatchedGroup> groups = await groupReader.ReadAllAsync();
         long now = reading.Now;
         await topics.ReadOffsetsAsync();
-        BrokerStorage[] storage = await topics.ReadSizesAsync(from broker in cluster.Brokers where !broker.IsFenced select broker.Id);
+        Error? denial = examined.QuorumRefusal is { IsAuthorizationFailure: true } refusal ? refusal : null;
+        BrokerStorage[] storage = await topics.ReadSizesAsync(
+            from broker in cluster.Brokers where !broker.IsFenced select broker.Id, isDenied: denial is not null);
         TopicPartition[] consumed = [.. groups.Values.SelectMany(static one => one.Positions, static (_, position) => position.Partition)];
         ends.Add(consumed.Select(partition => (partition, topics.GetContents(partition).End)), now);
         await groupReader.MeasureAsync(groups.Values, topics);
@@ -52,6 +54,7 @@ internal static class SnapshotReader
         ClusterSnapshot after = new ClusterSnapshot(fresh, cluster, health.Continue(before.Health))
         {
             Topics = topics.Topics, Groups = groups, Storage = storage, Rules = examined.CreateRules(), Roles = roles,
+            ClusterDenial = denial,
         }.Summarize(before);
         long items = descriptions.Sum(static topic => topic.Partitions.Count) + groups.Count + consumed.Length;
         long pauseMs = Math.Max(RefreshPause.ChooseMs(reading.Now - start, items), reading.LacksMemory ? RefreshPause.WithoutMemoryMs : 0);

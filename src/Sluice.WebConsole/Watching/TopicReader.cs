@@ -16,8 +16,12 @@ internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription>
         group new TopicPartition(topic.Description.Name, partition.Id) by partition.Leader!.Value into leader
         select ReadOffsetsAsync(leader.Key, leader));
 
-    public async Task<BrokerStorage[]> ReadSizesAsync(IEnumerable<int> brokers) =>
-        [.. (await Task.WhenAll(brokers.Distinct().Order().Select(ReadSizesAsync))).OfType<BrokerStorage>()];
+    public async Task<BrokerStorage[]> ReadSizesAsync(IEnumerable<int> brokers, bool isDenied)
+    {
+        if (!isDenied) return [.. (await Task.WhenAll(brokers.Distinct().Order().Select(ReadSizesAsync))).OfType<BrokerStorage>()];
+        reading.Note("the sizes", "That needs an ACL that allows Describe on the cluster.");
+        return [];
+    }
 
     public PartitionContents GetContents(TopicPartition partition) =>
         Topics.GetValueOrDefault(partition.Topic)?.GetContents(partition.Partition) ?? default;

@@ -65,7 +65,7 @@ public sealed class ClusterWatchTests
     }
 
     [Fact]
-    public async Task Missing_permissions_give_notes_and_do_not_count_against_the_health()
+    public async Task Missing_permissions_give_notes_leave_the_health_alone_and_are_not_tried_again_until_granted()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(
             options => options.Topic("orders").User("alice", "secret").UseAuthorizer = true, Token);
@@ -79,6 +79,21 @@ public sealed class ClusterWatchTests
 
         Assert.Equal(("ok", 2), (snapshot.Health.Level, snapshot.Freshness.Notes.Count));
         Assert.Equal(new PartitionContents(0, 0, null), snapshot.Topics["orders"].Contents[0]);
+
+        int denied = CountRequests();
+        Assert.Equal(snapshot.Freshness.Notes, (await ReadAgainAsync()).Freshness.Notes);
+        Assert.Equal(denied, CountRequests());
+
+        await admin.Admin.CreateAclsAsync([new("User:alice", AclOperation.Describe, AclResourceType.Cluster, "kafka-cluster")], Token);
+        await Until.TrueAsync(async () => await ReadAgainAsync() is { Freshness.Notes: [], Storage: [_] });
+
+        int CountRequests() => cluster.Faults.Count(ApiKey.DescribeQuorum) + cluster.Faults.Count(ApiKey.DescribeLogDirs);
+
+        ValueTask<ClusterSnapshot> ReadAgainAsync()
+        {
+            watch.OnChanged();
+            return watch.GetAsync(Token);
+        }
     }
 
     [Fact]

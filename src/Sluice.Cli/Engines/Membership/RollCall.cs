@@ -40,7 +40,7 @@ internal static class RollCall
         BrokerReport?[] reports = await Task.WhenAll(
             from broker in cluster.Brokers
             where !broker.IsFenced
-            select BrokerReport.ReadAsync(admin, cluster.Id, broker, BrokerPatience, TimeProvider.System, stop));
+            select BrokerReport.ReadAsync(admin, cluster.Id, broker, clusterDenial: null, BrokerPatience, TimeProvider.System, stop));
         IEnumerable<ReportedFinding> findings = reports.SelectMany(static report => report?.View.Findings ?? []);
         return [.. findings.Where(NodeFindingKinds.HindersWork).Select(static finding => finding.Node).Distinct()];
     }

@@ -14,6 +14,9 @@ export interface Resource<T> {
 // Without a limit, a node that hangs would leave its last figures on the screen as if they were true.
 const patienceMs = 30_000;
 
+// Brokers log each denial, so a page that was denied asks ever less often.
+const longestPauseMs = 600_000;
+
 /** Loads a path of the API, and keeps it fresh while the tab is visible. A null path loads nothing; `refreshMs` 0 loads once. */
 export function useApi<T>(path: string | null, query?: Query, refreshMs = 2000): Resource<T> {
   const url = path === null ? null : href(path, query);
@@ -24,17 +27,23 @@ export function useApi<T>(path: string | null, query?: Query, refreshMs = 2000):
     if (url === null) return;
     const abort = new AbortController();
     let timer = 0;
+    let pauseMs = refreshMs;
     const schedule = () => {
       if (refreshMs === 0 || abort.signal.aborted) return;
-      timer = window.setTimeout(() => (document.hidden || !preferences.get().refresh ? schedule() : load()), refreshMs);
+      timer = window.setTimeout(() => (document.hidden || !preferences.get().refresh ? schedule() : load()), pauseMs);
+    };
+    const onLoaded = (data: T) => {
+      pauseMs = refreshMs;
+      setLast({ path, url, data });
     };
     const onFailed = (error: ApiError) => {
+      pauseMs = error.status === 403 ? Math.min(2 * pauseMs, longestPauseMs) : refreshMs;
       const temporary = error.status === 0 || error.status >= 429;
       setLast(old => ({ path, url, error, data: temporary && old.url === url ? old.data : undefined }));
     };
     const load = () =>
       get<T>(url, undefined, refreshMs === 0 ? abort.signal : AbortSignal.any([abort.signal, AbortSignal.timeout(patienceMs)]))
-        .then(data => abort.signal.aborted || setLast({ path, url, data }))
+        .then(data => abort.signal.aborted || onLoaded(data))
         .catch(error => abort.signal.aborted || onFailed(error))
         .finally(schedule);
     void load();
