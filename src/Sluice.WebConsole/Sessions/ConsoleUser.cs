@@ -47,7 +47,7 @@ internal sealed class ConsoleUser : IAsyncDisposable
         _clientOptions = new KafkaClientOptions
         {
             Dial = options.Dial,
-            GetOAuthToken = sendsToken ? _ => ValueTask.FromResult(_token!) : null,
+            GetOAuthToken = sendsToken ? _ => ValueTask.FromResult(Token!) : null,
             MayCreateTopic = _ => false,
             ReserveMemory = options.Memory.TryReserve,
             OnConnectingFailed = error =>
@@ -63,6 +63,9 @@ internal sealed class ConsoleUser : IAsyncDisposable
     }
 
     public string? Name { get; }
+
+    /// <summary>The ID token with which the clients log in, or null without single sign-on.</summary>
+    public OAuthToken? Token => _token;
 
     public KafkaClient Kafka { get; }
 
@@ -130,7 +133,7 @@ internal sealed class ConsoleUser : IAsyncDisposable
         },
         { InheritsLogin: true } link when password is not null => link with { Login = new(Name, password) },
         { InheritsLogin: true } link when _token is not null && options.SendsIdTokens =>
-            link with { Login = null, CreateHandler = () => new BearerHandler(() => _token!, link.CreateHandler()) },
+            link with { Login = null, CreateHandler = () => new BearerHandler(() => Token!, link.CreateHandler()) },
         var link => link,
     };
 }

@@ -26,6 +26,9 @@ internal sealed class MemoryOidcProvider(TimeProvider time) : HttpMessageHandler
     /// <summary>What every request gets instead of its response.</summary>
     public (int Status, string Body)? Failure { get; set; }
 
+    /// <summary>The bodies of the requests for tokens. Each response has another refresh token.</summary>
+    public List<string> TokenRequests { get; } = [];
+
     public static ECDsa CreateKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
     public string Issue()
@@ -36,18 +39,19 @@ internal sealed class MemoryOidcProvider(TimeProvider time) : HttpMessageHandler
         return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(claims.ToJsonString(), signer);
     }
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         if (Failure is var (status, text))
-            return Task.FromResult(new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(text) });
+            return new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(text) };
+        if (request.Content is { } form) TokenRequests.Add(await form.ReadAsStringAsync(cancellationToken));
         ECPoint point = PublishedKey.ExportParameters(includePrivateParameters: false).Q;
         var key = new { kty = "EC", crv = "P-256", x = Base64UrlEncoder.Encode(point.X), y = Base64UrlEncoder.Encode(point.Y) };
         object body = request.RequestUri!.AbsolutePath switch
         {
             "/keys" => new { keys = new[] { key } },
-            "/token" => new { id_token = Issue() },
+            "/token" => new { id_token = Issue(), refresh_token = $"rotated{TokenRequests.Count}" },
             _ => new { issuer = Issuer, authorization_endpoint = Issuer, token_endpoint = $"{Issuer}/token", jwks_uri = $"{Issuer}/keys" },
         };
-        return Task.FromResult(new HttpResponseMessage { Content = JsonContent.Create(body) });
+        return new HttpResponseMessage { Content = JsonContent.Create(body) };
     }
 }

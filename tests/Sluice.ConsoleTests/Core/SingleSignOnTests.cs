@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Web;
 using Sluice.WebConsole;
+using Sluice.WebConsole.Sessions;
 using Sluice.WebConsole.Sessions.Oidc;
 using Xunit;
 
@@ -8,7 +9,7 @@ namespace Sluice.ConsoleTests.Core;
 
 public sealed class SingleSignOnTests : IDisposable
 {
-    private readonly StillClock _clock = new();
+    private readonly StillClock _clock = new() { RunsPauses = true };
     private readonly MemoryOidcProvider _server;
     private readonly OidcProvider _provider;
     private readonly IdTokenValidator _validator;
@@ -97,6 +98,22 @@ public sealed class SingleSignOnTests : IDisposable
         _server.Claims[claim] = "bob@example.com";
         await grant.RenewAsync();
         Assert.True(grant.IsOver);
+    }
+
+    [Fact]
+    public async Task The_clients_get_the_renewed_token_and_the_provider_gets_the_rotated_refresh_token()
+    {
+        OidcGrant grant = await LogInAsync();
+        OAuthToken first = grant.Token.Bearer;
+        _clock.Now = first.ExpiresAt.AddSeconds(-1);
+        var options = new ConsoleOptions { Listeners = [], Client = new() { BootstrapServers = "x:1" }, Time = _clock };
+        await using var store = new SessionStore(options, new ConsoleUsage());
+
+        Session session = store.Open(new ConsoleUser(options, grant.Token.User, token: first), grant);
+
+        await Until.TrueAsync(() => session.User.Token!.ExpiresAt > first.ExpiresAt);
+        await grant.RenewAsync();
+        Assert.Contains("refresh_token=rotated1", _server.TokenRequests[^1], StringComparison.Ordinal);
     }
 
     public void Dispose()
