@@ -9,14 +9,12 @@ using Sluice.Metadata.Configs;
 namespace Sluice.ConsoleTests.Core;
 
 /// <summary>An OpenID Connect provider that makes the mistakes which the real one in the browser's tests doesn't.</summary>
-internal sealed class MemoryOidcProvider(TimeProvider time) : HttpMessageHandler
+internal sealed class MemoryOidcProvider(TimeProvider time, string issuer = "https://login.test") : HttpMessageHandler
 {
-    private const string Issuer = "https://login.test";
-
     public OidcSettings Settings { get; } =
-        new() { Issuer = Issuer, ClientId = "console", UserClaim = "email", UserPrefix = "oidc/", Users = ["*@example.com"], Scopes = [] };
+        new() { Issuer = issuer, ClientId = "console", UserClaim = "email", UserPrefix = "oidc/", Users = ["*@example.com"], Scopes = [] };
 
-    public JsonObject Claims { get; } = new() { ["iss"] = Issuer, ["aud"] = "console", ["sub"] = "1", ["email"] = "ann@example.com" };
+    public JsonObject Claims { get; } = new() { ["iss"] = issuer, ["aud"] = "console", ["sub"] = "1", ["email"] = "ann@example.com" };
 
     public ECDsa PublishedKey { get; set; } = CreateKey();
 
@@ -46,11 +44,12 @@ internal sealed class MemoryOidcProvider(TimeProvider time) : HttpMessageHandler
         if (request.Content is { } form) TokenRequests.Add(await form.ReadAsStringAsync(cancellationToken));
         ECPoint point = PublishedKey.ExportParameters(includePrivateParameters: false).Q;
         var key = new { kty = "EC", crv = "P-256", x = Base64UrlEncoder.Encode(point.X), y = Base64UrlEncoder.Encode(point.Y) };
+        string url = Settings.Issuer;
         object body = request.RequestUri!.AbsolutePath switch
         {
             "/keys" => new { keys = new[] { key } },
             "/token" => new { id_token = Issue(), refresh_token = $"rotated{TokenRequests.Count}" },
-            _ => new { issuer = Issuer, authorization_endpoint = Issuer, token_endpoint = $"{Issuer}/token", jwks_uri = $"{Issuer}/keys" },
+            _ => new { issuer = url, authorization_endpoint = url, token_endpoint = $"{url}/token", jwks_uri = $"{url}/keys" },
         };
         return new HttpResponseMessage { Content = JsonContent.Create(body) };
     }

@@ -116,6 +116,18 @@ public sealed class SingleSignOnTests : IDisposable
         Assert.Contains("refresh_token=rotated1", _server.TokenRequests[^1], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("https://login.test", null, null)]
+    [InlineData("https://accounts.google.com", "offline", "consent")]
+    public async Task Only_Google_is_asked_for_a_refresh_token_in_its_own_way(string issuer, string? accessType, string? prompt)
+    {
+        using var server = new MemoryOidcProvider(_clock, issuer);
+        using var provider = new OidcProvider(server.Settings, server);
+        string url = await provider.CreateLoginUrlAsync("https://console.test/oidc/callback", "state", "nonce", "verifier");
+        var query = HttpUtility.ParseQueryString(new Uri(url).Query);
+        Assert.Equal((accessType, prompt), (query["access_type"], query["prompt"]));
+    }
+
     public void Dispose()
     {
         _provider.Dispose();

@@ -46,6 +46,12 @@ internal sealed class OidcProvider(OidcSettings settings, HttpMessageHandler han
             if (settings.UserClaim == "email") claims["email_verified"] = null;
             extra.Add("claims", new JsonObject { ["id_token"] = claims }.ToJsonString());
         }
+        if (Host == "accounts.google.com")
+        {
+            // Google has no scope offline_access, and issues a refresh token only after its consent screen.
+            extra.Add("access_type", "offline");
+            extra.Add("prompt", "consent");
+        }
         return new RequestUrl(document.AuthorizeEndpoint!).CreateAuthorizeUrl(
             settings.ClientId,
             responseType: "code",
