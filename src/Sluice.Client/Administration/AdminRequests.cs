@@ -145,14 +145,19 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     /// Returns the topics with these names, or all topics for null. It doesn't create any. Brokers and topics are in the response only
     /// once.
     /// </summary>
-    public async Task<MetadataResponse> FindTopicsAsync(IEnumerable<string>? names, CancellationToken cancellationToken)
+    public async Task<MetadataResponse> FindTopicsAsync(
+        IEnumerable<string>? names, CancellationToken cancellationToken, bool withOperations = false)
     {
-        var request = new MetadataRequest
+        const short OperationsVersion = 8;
+        List<MetadataRequestTopic>? topics = names?.Select(static name => new MetadataRequestTopic { Name = name }).ToList();
+        return metadata.LearnNodes(await SendToAnyAsync<MetadataResponse>(ApiKey.Metadata, CreateRequest, cancellationToken).Stay());
+
+        MetadataRequest CreateRequest(short version) => new()
         {
-            Topics = names is null ? null : [.. names.Select(static name => new MetadataRequestTopic { Name = name })],
+            Topics = topics,
             AllowAutoTopicCreation = false,
+            IncludeTopicAuthorizedOperations = withOperations && version >= OperationsVersion,
         };
-        return metadata.LearnNodes(await SendToAnyAsync<MetadataResponse>(ApiKey.Metadata, request, cancellationToken).Stay());
     }
 
     /// <summary>Returns the brokers that are running.</summary>

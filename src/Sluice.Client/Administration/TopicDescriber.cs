@@ -14,14 +14,14 @@ internal sealed class TopicDescriber(AdminRequests requests)
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
         {
-            MetadataResponse response = await requests.FindTopicsAsync(names, cancellationToken).Stay();
+            MetadataResponse response = await requests.FindTopicsAsync(names, cancellationToken, withOperations: true).Stay();
             return response.Topics.Select(Read);
         }
     }
 
     public async Task<IReadOnlyList<TopicDescription>> DescribeAllAsync(CancellationToken cancellationToken)
     {
-        MetadataResponse response = await requests.FindTopicsAsync(null, cancellationToken).Stay();
+        MetadataResponse response = await requests.FindTopicsAsync(null, cancellationToken, withOperations: true).Stay();
         return [.. response.Topics.Select(static topic => Read(topic).Value).OfType<TopicDescription>()];
     }
 

@@ -79,6 +79,7 @@ public sealed class ClusterWatchTests
 
         Assert.Equal(("ok", 2), (snapshot.Health.Level, snapshot.Freshness.Notes.Count));
         Assert.Equal(new PartitionContents(0, 0, null), snapshot.Topics["orders"].Contents[0]);
+        Assert.Equal([AclOperation.Describe], snapshot.Topics["orders"].Description.AuthorizedOperations!);
 
         int denied = CountRequests();
         Assert.Equal(snapshot.Freshness.Notes, (await ReadAgainAsync()).Freshness.Notes);

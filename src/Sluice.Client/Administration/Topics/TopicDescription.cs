@@ -7,9 +7,6 @@ namespace Sluice;
 /// <param name="Partitions">The partitions, in the order of their numbers.</param>
 public sealed record TopicDescription(string Name, Uuid Id, bool IsInternal, IReadOnlyList<PartitionDescription> Partitions)
 {
-    /// <summary>
-    /// What this client may do with the topic. It is null in the result of <see cref="ITopicAdmin.DescribeAllTopicsAsync"/>, and if the
-    /// cluster is older than Kafka 3.8.
-    /// </summary>
+    /// <summary>What this client may do with the topic. It is null if the cluster is older than Kafka 2.3.</summary>
     public IReadOnlyList<AclOperation>? AuthorizedOperations { get; init; }
 }
