@@ -62,6 +62,25 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
         Assert.Contains("deleted since", Run("group reset NAME --undo --yes", ExitCode.NotFound).Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Restore_and_purge_are_recorded_and_a_reset_is_undone_in_the_restored_topic()
+    {
+        CreateTopic();
+        Run("group reset NAME -t NAME --to 1 --yes");
+        Run("group reset NAME --to end --yes");
+        Run("topic delete NAME --yes");
+        Run("topic restore NAME");
+
+        Run("group reset NAME --undo --yes");
+        Assert.Equal(1, ReadOffset());
+
+        Run("topic delete NAME --yes");
+        Run("topic purge NAME --yes");
+        Assert.Equal(
+            ["topic.create", "topic.delete", "topic.restore", "topic.delete", "topic.purge"],
+            Audit("--topic NAME").Select(static entry => (string?)entry!["action"]));
+    }
+
     [Theory]
     [InlineData("audit --action topic.remove", ExitCode.Usage, "topic.delete")]
     [InlineData("audit -n 0", ExitCode.Usage, "at least 1")]
@@ -93,8 +112,9 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
     {
         private const string States = "share.coordinator.state.topic";
 
-        internal RealCluster Cluster { get; } =
-            new(1, $"{States}.replication.factor=1", $"{States}.min.isr=1", $"{States}.num.partitions=1");
+        internal RealCluster Cluster { get; } = new(
+            1, "sluice.deleted.topic.retention.ms=3600000",
+            $"{States}.replication.factor=1", $"{States}.min.isr=1", $"{States}.num.partitions=1");
 
         public void Dispose() => Cluster.Dispose();
     }

@@ -88,10 +88,12 @@ internal sealed class ResetUndo(CommandRun run, IAdminClient admin, GroupScope s
         AuditLogDescription later = await admin.ReadAuditLogAsync(new() { Action = "topic", Since = entry.Time, Limit = int.MaxValue });
         var lives = later.Entries.OrderBy(AuditReader.OrderOf)
             .Where(static change => change.Action is AuditActions.TopicDelete or AuditActions.TopicCreate or AuditActions.TopicRestore)
-            .ToLookup(static change => change.Resource, static change => change.Action);
+            .ToLookup(static change => change.Resource, static change => change.Changes.FirstOrDefault(static one => one.Name == "id"));
         foreach (var topic in before.Keys.GroupBy(static partition => partition.Topic).ToArray())
         {
-            if (!lives[topic.Key].Contains(AuditActions.TopicDelete) || lives[topic.Key].Last() == AuditActions.TopicRestore) continue;
+            // A restored topic has its old id again.
+            string? deletedId = lives[topic.Key].Select(static id => id?.Before).OfType<string>().FirstOrDefault();
+            if (deletedId is null || lives[topic.Key].Last()?.After == deletedId) continue;
             LeaveOut($"The topic \"{topic.Key}\" is left out, because it was deleted since.");
             foreach (TopicPartition partition in topic) before.Remove(partition);
         }
