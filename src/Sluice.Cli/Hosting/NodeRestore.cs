@@ -1,7 +1,9 @@
 using Sluice.Cli.Engines.Backups;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Metadata.Audit;
 using Sluice.Server.Hosting.Formatting;
 using Sluice.Server.Settings;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Remote;
 
 namespace Sluice.Cli.Hosting;
@@ -52,10 +54,29 @@ internal sealed record NodeRestore(BackupFolder Backups, Manifest Manifest, Brok
         request = request with
         {
             RestoredMetadata = plan.CreateMetadata(KeepsOldRecords),
-            RestoreLogs = () => replicas = IsBroker ? logs.Run(Settings.NodeId, Settings.Disk.LogDirs) : 0,
+            RestoreLogs = () =>
+            {
+                if (IsBroker) replicas = logs.Run(Settings.NodeId, Settings.Disk.LogDirs);
+                RestoreAuditLog();
+            },
         };
         DevelopmentStorage.CreateFormatter(Settings).Format(request, TextWriter.Null);
         work.Clear();
         return replicas;
+    }
+
+    /// <summary>The records must come back without it, too. A backup by release 0.3.0 into the same folder deletes the file.</summary>
+    private void RestoreAuditLog()
+    {
+        if (Manifest.Audit is not { } chunk) return;
+        try
+        {
+            string path = $"{Settings.Disk.MetadataLogDir}/{AuditFile.Name}";
+            AtomicFile.Write(Machine.Disk(Settings), path, Backups.Read(chunk), isSecret: true);
+        }
+        catch (CommandFailedException damage)
+        {
+            Terminal.Warn($"The audit log is not restored. {damage.Message}");
+        }
     }
 }

@@ -33,6 +33,7 @@ public sealed class InitRecoveryTests : IDisposable
         using NodeProcess restored = NodeProcess.Serve("server", first);
 
         Assert.Equal("coffee", Ask("consume", "orders", "-n", "1").Trim());
+        Assert.Contains("orders", Ask("audit"), StringComparison.Ordinal);
         Ask("cluster", "add", $"127.0.0.1:{ServerProperties.FreePort()}", "--dir", cluster);
         Ask("backup", "create", backups);
         Assert.NotEqual(lostId, folder.ClusterId);

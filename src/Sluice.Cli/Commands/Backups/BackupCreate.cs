@@ -3,6 +3,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Backups;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.Audit;
 
 namespace Sluice.Cli.Commands.Backups;
 
@@ -77,6 +78,8 @@ internal sealed class BackupCreate : FriendlyCommand
         });
         work.Dispose();
         new RestorePlan(folder, manifest, []).CreateMetadata(keepsOldRecords: false); // It throws if a restore would.
+        byte[] audit = await AuditReader.ExportAsync(client.Admin, run.Warn, CancellationToken.None);
+        if (audit.Length > 0) manifest = manifest with { Audit = folder.Finish(folder.Append(null, audit), 0) };
         folder.Write(manifest);
         run.Say($"Created the backup {manifest.Name} with {HumanText.FormatSize(manifest.Chunks.Sum(static chunk => chunk.Bytes))}. "
             + $"Copied {HumanText.FormatSize(logs.All.Sum(static log => log.CopiedBytes))} of records.");

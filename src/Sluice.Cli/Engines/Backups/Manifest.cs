@@ -11,11 +11,15 @@ namespace Sluice.Cli.Engines.Backups;
 /// <param name="Doubt">Why transactions may be incomplete, or null if they are known to be whole.</param>
 internal sealed record Manifest(string ClusterId, DateTimeOffset Time, Chunk Metadata, IReadOnlyList<SavedLog> Logs, string? Doubt)
 {
+    /// <summary>The audit log in the format of a node's file, or null if the cluster has shown none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Chunk? Audit { get; init; }
+
     [JsonIgnore]
     public string Name => NameOf(Time);
 
     [JsonIgnore]
-    public IEnumerable<Chunk> Chunks => Logs.SelectMany(static log => log.Chunks).Append(Metadata);
+    public IEnumerable<Chunk> Chunks => Logs.SelectMany(static log => log.Chunks).Concat(Audit is null ? [Metadata] : [Metadata, Audit]);
 
     /// <summary>A cluster that was formatted again may have its old id, as in a container, but has none of its old topics.</summary>
     public bool Continues(Manifest earlier) => ClusterId == earlier.ClusterId
