@@ -158,6 +158,7 @@ public sealed class FolderRestoreTests : IDisposable
         var topic = new Uuid(7, 7);
         List<IMessage> messages =
         [
+            new FeatureLevelRecord { Name = "metadata.version", FeatureLevel = 25 },
             new TopicRecord { Name = "orders", TopicId = topic },
             new UserScramCredentialRecord { Name = NewNode.Administrator, Mechanism = 1, Iterations = 4096 },
             new ConfigRecord { ResourceType = 4, ResourceName = "", Name = DemotedBrokers.DrainedSetting, Value = "2" },
