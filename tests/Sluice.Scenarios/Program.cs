@@ -7,6 +7,7 @@ using Sluice.Scenarios.ExactlyOnce;
 using Sluice.Scenarios.Growth;
 using Sluice.Scenarios.Migration;
 using Sluice.Scenarios.Mirroring;
+using Sluice.Scenarios.Moves;
 using Sluice.Scenarios.Outages;
 using Sluice.Scenarios.Queues;
 using Sluice.Scenarios.Tiering;
@@ -30,6 +31,7 @@ internal static class Program
         ["damage", .. var options] => DamageCampaign.RunAsync(options),
         [("grow" or "years") and var kind, .. var options] => GrowCampaign.RunAsync(kind, options),
         ["outages", .. var options] => OutageCampaign.RunAsync(options),
+        ["moves", .. var options] => MoveCampaign.RunAsync(options),
         ["queue", .. var options] => QueueCampaign.RunAsync(options),
         ["mirror", .. var options] => MirrorCampaign.RunAsync(options),
         ["migrate", .. var options] => MigrationCampaign.RunAsync(options),

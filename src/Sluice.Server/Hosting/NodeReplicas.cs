@@ -47,6 +47,7 @@ internal static class NodeReplicas
     {
         Settings = settings,
         Transport = seams.Transport.WithReceiveBuffer(settings.Replication.ReceiveBufferBytes),
+        Time = seams.Scheduler.Time,
         ResponseLimit = new ResponseLimit(settings, seams.MemoryBytes, seams.Loggers.Logs),
         Security = parts.Security.ToBrokers,
         View = parts.View,

@@ -288,7 +288,7 @@ internal sealed class ReplicaHost(
             else
             {
                 partition.Follow(state.LeaderEpoch, _wake);
-                services.Fetchers.Follow(partition, state.Leader, state.LeaderEpoch);
+                services.Fetchers.Follow(partition, state);
             }
             services.Leaderless.OnApplied(partition, state, _logs.IsGone(partition, state));
         }

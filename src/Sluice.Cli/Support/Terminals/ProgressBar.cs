@@ -18,6 +18,8 @@ internal sealed class ProgressBar(Terminal terminal, Func<double, string> format
     private TimeSpan _shownAfter;
     private long _shownDone;
     private int _length;
+    private long? _firstLog;
+    private TimeSpan _logAfter = TimeSpan.FromSeconds(3);
 
     /// <summary>Shows the state. It may be called for each record. The rate is that since the first call.</summary>
     /// <param name="done">How much is done.</param>

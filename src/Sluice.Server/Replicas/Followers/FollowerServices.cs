@@ -18,6 +18,8 @@ internal sealed record FollowerServices
 
     public required ITransport Transport { get; init; }
 
+    public required TimeProvider Time { get; init; }
+
     public required ResponseLimit ResponseLimit { get; init; }
 
     /// <summary>How this node gets into other brokers, or null for PLAINTEXT.</summary>

@@ -53,6 +53,14 @@ internal sealed class FollowerSession(ReplicationSettings settings)
         _waitFactor = 1;
     }
 
+    /// <summary>Returns the request that closes the session, and begins no other.</summary>
+    public FetchRequest Close()
+    {
+        var request = new FetchRequest { SessionId = _id, SessionEpoch = -1 };
+        (_id, _epoch) = (0, 0);
+        return request;
+    }
+
     /// <summary>The leader has responded. <paramref name="isIdle"/> is true if there was nothing new.</summary>
     public void OnResponse(int sessionId, bool isIdle)
     {

@@ -13,29 +13,33 @@ namespace Sluice.Server.Replicas.Followers;
 /// <param name="count">How many fetchers there may be. Each is created for its first partition.</param>
 internal sealed class LeaderFetchers(FollowerServices services, int leaderId, IReadOnlyList<ProcessorLoop> loops, int count)
 {
-    private readonly Dictionary<Partition, (ReplicaFetcher Fetcher, int LeaderEpoch)> _partitions = [];
-    private List<ReplicaFetcher> _fetchers = [];
+    private readonly Dictionary<Partition, (FetcherPair Fetcher, int LeaderEpoch)> _partitions = [];
+    private readonly HashSet<Partition> _moving = [];
+    private List<FetcherPair> _fetchers = [];
     private (string Host, int Port) _address = ("", 0);
     private int _connected; // so many of the fetchers know the address
     private int _turn;
 
     /// <summary>At most so many fetchers have partitions.</summary>
-    public int Working => Math.Min(_fetchers.Count, _partitions.Count);
+    public int Working => Math.Min(_fetchers.Count + Math.Min(_fetchers.Count, _moving.Count), _partitions.Count);
 
     /// <inheritdoc cref="ReplicaFetcher.Follow"/>
-    public void Follow(Partition partition, int leaderEpoch)
+    public void Follow(Partition partition, int leaderEpoch, bool isMoving)
     {
-        bool isKnown = _partitions.TryGetValue(partition, out (ReplicaFetcher Fetcher, int LeaderEpoch) known);
+        if (isMoving) _moving.Add(partition);
+        else _moving.Remove(partition);
+        bool isKnown = _partitions.TryGetValue(partition, out (FetcherPair Fetcher, int LeaderEpoch) known);
         if (isKnown && known.LeaderEpoch == leaderEpoch) return;
-        ReplicaFetcher fetcher = isKnown ? known.Fetcher : TakeTurn();
+        FetcherPair fetcher = isKnown ? known.Fetcher : TakeTurn();
         _partitions[partition] = (fetcher, leaderEpoch);
-        fetcher.Lane.Post(_ => fetcher.Follow(partition, leaderEpoch));
+        fetcher.Lane.Post(_ => fetcher.For(partition, isMoving).Follow(partition, leaderEpoch));
     }
 
     /// <inheritdoc cref="ReplicaFetcher.Stop"/>
     public void Stop(Partition partition)
     {
-        if (_partitions.Remove(partition, out (ReplicaFetcher Fetcher, int LeaderEpoch) known))
+        _moving.Remove(partition);
+        if (_partitions.Remove(partition, out (FetcherPair Fetcher, int LeaderEpoch) known))
             known.Fetcher.Lane.Post(_ => known.Fetcher.Stop(partition));
     }
 
@@ -45,7 +49,7 @@ internal sealed class LeaderFetchers(FollowerServices services, int leaderId, IR
         if (_address != (host, port)) (_address, _connected) = ((host, port), 0);
         for (; _connected < _fetchers.Count; _connected++)
         {
-            ReplicaFetcher fetcher = _fetchers[_connected];
+            FetcherPair fetcher = _fetchers[_connected];
             fetcher.Lane.Post(_ => fetcher.Connect(host, port));
         }
     }
@@ -56,36 +60,38 @@ internal sealed class LeaderFetchers(FollowerServices services, int leaderId, IR
     /// </summary>
     public void Resize(int newCount)
     {
-        List<ReplicaFetcher> former = _fetchers;
+        List<FetcherPair> former = _fetchers;
         (_fetchers, count, _connected, _turn) = ([], newCount, 0, 0);
         Dictionary<Partition, Action> successors = []; // other lanes only read it
         List<Partition> ordered =
             [.. _partitions.Keys.OrderBy(static one => one.Name.Topic, StringComparer.Ordinal).ThenBy(static one => one.Name.Partition)];
         foreach (Partition partition in ordered)
         {
-            ReplicaFetcher fetcher = TakeTurn();
+            FetcherPair fetcher = TakeTurn();
             var followed = new FollowedPartition(partition, _partitions[partition].LeaderEpoch);
             _partitions[partition] = (fetcher, followed.LeaderEpoch);
-            fetcher.Lane.Post(_ => fetcher.Expect(followed));
-            successors[partition] = () => fetcher.Lane.Post(_ => fetcher.Begin(followed));
+            bool isMoving = _moving.Contains(partition);
+            ReplicaFetcher? successor = null; // only the fetcher's lane uses it
+            fetcher.Lane.Post(_ => (successor = fetcher.For(partition, isMoving)).Expect(followed));
+            successors[partition] = () => fetcher.Lane.Post(_ => successor!.Begin(followed));
         }
-        foreach (ReplicaFetcher fetcher in former) fetcher.Lane.Post(_ => fetcher.HandOver(partition => successors[partition]()));
+        foreach (FetcherPair fetcher in former) fetcher.Lane.Post(_ => fetcher.HandOver(partition => successors[partition]()));
     }
 
     /// <inheritdoc cref="ReplicaFetcher.Close"/>
     public void Close()
     {
-        foreach (ReplicaFetcher fetcher in _fetchers) fetcher.Lane.Post(_ => fetcher.Close());
+        foreach (FetcherPair fetcher in _fetchers) fetcher.Lane.Post(_ => fetcher.Close());
     }
 
-    private ReplicaFetcher TakeTurn()
+    private FetcherPair TakeTurn()
     {
         if (_turn == _fetchers.Count)
         {
             ProcessorLoop loop = loops[(int)((((long)leaderId * count) + _turn) % loops.Count)];
-            _fetchers.Add(new ReplicaFetcher(services, leaderId, loop.Lane, loop.Buffers));
+            _fetchers.Add(new FetcherPair(services, leaderId, loop.Lane, loop.Buffers));
         }
-        ReplicaFetcher fetcher = _fetchers[_turn];
+        FetcherPair fetcher = _fetchers[_turn];
         _turn = (_turn + 1) % count;
         return fetcher;
     }

@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
+using Sluice.Base.Transports;
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
@@ -20,7 +21,7 @@ namespace Sluice.Server.Replicas.Followers;
 /// when the records are in the logs, and tells the leader so. Partitions in which nothing happens cost it nothing. All methods run on
 /// <see cref="Lane"/>.
 /// </summary>
-internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, Lane lane, BufferPool buffers)
+internal sealed partial class ReplicaFetcher(FollowerServices services, int leaderId, Lane lane, BufferPool buffers, MoveLink? moves = null)
 {
     /// <summary>The pause after an error that means that one of both brokers doesn't have the newest metadata yet.</summary>
     private const int MetadataRetryMs = 50;
@@ -29,7 +30,9 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private readonly FollowerSession _session = new(services.Settings.Replication);
     private readonly ReplicationSettings _settings = services.Settings.Replication;
     private readonly FetchFailures _failures = new(services.Log, leaderId);
-    private readonly FetchSlot _slot = services.Watch.Open(leaderId, lane);
+
+    // A paced fetch is slow on purpose, which must not make its leader count as sick.
+    private readonly FetchSlot _slot = moves is null ? services.Watch.Open(leaderId, lane) : new(leaderId, lane);
     private readonly List<FollowedPartition> _awaited = []; // they are busy, but should not wait for a whole fetch afterwards
     private HashSet<FollowedPartition> _paused = [];
     private HashSet<FollowedPartition> _lagging = [];
@@ -52,7 +55,8 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         _isFetching = false;
         _session.Restart();
         if (host.Length == 0) return;
-        _connection = new PeerConnection(services.Transport, lane, host, port, services.SettingsFor("fetcher", leaderId), buffers);
+        ITransport transport = moves?.PrepareConnection(services.Transport) ?? services.Transport;
+        _connection = new PeerConnection(transport, lane, host, port, services.SettingsFor("fetcher", leaderId), buffers);
         Fetch();
     }
 
@@ -71,6 +75,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         {
             if (known is not null) Leave(known);
             _partitions[key] = known = new FollowedPartition(partition, leaderEpoch);
+            moves?.Pacer.OnReplicasChanged();
         }
         Begin(known);
     }
@@ -154,6 +159,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private void Leave(FollowedPartition followed)
     {
         followed.IsCurrent = false;
+        moves?.Pacer.OnReplicasChanged();
         _session.OnLeft(followed);
         _lagging.Remove(followed);
         _paused.Remove(followed);
@@ -163,6 +169,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private void Fetch()
     {
         if (_isFetching || _pendingWrites > 0 || _connection is not { } connection) return;
+        if (moves is not null && TryPostponeFetch(moves, connection)) return;
         if (services.Throttle.GetThrottleMs() is > 0 and var pauseMs) HoldBack(Math.Min(pauseMs, _settings.BackoffMs));
         if (_session.CreateRequest(_partitions.Values, services.ResponseLimit.Bytes, lane.Now) is not { } request)
         {
@@ -185,6 +192,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         request.ReplicaState = new() { ReplicaId = nodeId, ReplicaEpoch = _brokerEpoch };
         _isFetching = true;
         if (_partitions.Count > 0) (_fetches ??= services.Rates.Open(lane.Now)).Add();
+        moves?.BeforeFetch(connection, request);
         connection.Send(new FetchCall(this, connection, request) { LowestVersion = FetchedPartitions.LowestVersion });
     }
 
@@ -234,6 +242,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             return;
         }
         _failures.OnFetched();
+        moves?.OnResponse(response);
         _pendingWrites++; // no fetch before all partitions were looked at
         bool isIdle = true;
         try
@@ -249,6 +258,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         {
             _pendingWrites--; // This also runs if the response is malformed.
         }
+        moves?.CheckProgress(_partitions.Values);
         Fetch();
     }
 
@@ -258,6 +268,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         _isFetching = false;
         _session.Restart();
         _failures.OnFetchFailed(_connection!, error: null, lane.Now);
+        moves?.CheckProgress(_partitions.Values);
         FetchLater(MetadataRetryMs);
     }
 
@@ -284,7 +295,8 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
                 // The next fetch tells the leader that the deleted records are gone here, too.
                 if (followed.Partition.OnLeaderOffsets(followed.LeaderEpoch, fetched.HighWatermark, fetched.LogStartOffset))
                     IncludeInNextFetch(followed);
-                NoteLag(followed);
+                else if (!TryPassOn(followed))
+                    NoteLag(followed);
                 break;
             case ErrorCode.OffsetMovedToTieredStorage when services.Tiering is not null:
                 BuildAuxState(followed);
@@ -390,7 +402,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         }
         NoteLag(followed);
         if (followed.Partition.HasLostRecords) TruncateAtLoss(followed);
-        else _session.OnChanged(followed);
+        else if (!TryPassOn(followed)) _session.OnChanged(followed);
     }
 
     private void TruncateAtLoss(FollowedPartition followed)

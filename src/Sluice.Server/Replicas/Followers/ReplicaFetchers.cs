@@ -13,6 +13,8 @@ internal sealed class ReplicaFetchers(FollowerServices services)
     /// <summary>Each fetcher takes a descriptor on both brokers, and one of the leader's fetch sessions.</summary>
     private const int MaxCount = 32;
 
+    private const string PacingSetting = "sluice.balance.pacing.enable";
+
     private readonly Dictionary<int, LeaderFetchers> _sources = []; // by the id of the leader
     private readonly Dictionary<Partition, int> _leaders = [];
     private IReadOnlyList<ProcessorLoop> _loops = [];
@@ -24,14 +26,17 @@ internal sealed class ReplicaFetchers(FollowerServices services)
     public void UseLoops(IReadOnlyList<ProcessorLoop> loops) => _loops = loops;
 
     /// <summary>Copies the log of the partition's leader, unless the replica is offline.</summary>
-    public void Follow(Partition partition, int leader, int leaderEpoch)
+    public void Follow(Partition partition, PartitionImage state)
     {
+        int leader = state.Leader;
         if (_leaders.TryGetValue(partition, out int before) && before != leader) Stop(partition);
         if (leader < 0 || partition.Directory is not { IsOffline: false }) return;
         _leaders[partition] = leader;
         if (!_sources.TryGetValue(leader, out LeaderFetchers? source))
             _sources.Add(leader, source = new LeaderFetchers(services, leader, _loops, _count));
-        source.Follow(partition, leaderEpoch);
+        int nodeId = services.Settings.NodeId;
+        bool isMoving = state.AddingReplicas.Contains(nodeId) && !state.Isr.Contains(nodeId);
+        source.Follow(partition, state.LeaderEpoch, isMoving && services.View.Current.TopicSettings.Layers.Boolean(PacingSetting));
     }
 
     /// <summary>Ends the copying, because the partition leads now or is gone.</summary>
