@@ -13,7 +13,7 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
             IReadOnlyDictionary<int, BrokerNode> running = await calls.RunAsync(requests.FindBrokersAsync, cancellationToken).Stay();
             brokers = running.Keys.Order();
         }
-        var request = new DescribeLogDirsRequest { Topics = null, IncludeTiered = true };
+        var request = new DescribeLogDirsRequest { Topics = null, IncludeTiered = true, IncludeTraffic = true };
         return await calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, token), cancellationToken).Stay();
     }
 
@@ -23,6 +23,7 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
         var request = new DescribeLogDirsRequest
         {
             IncludeTiered = true,
+            IncludeTraffic = true,
             Topics =
             [
                 .. partitions.Distinct().GroupBy(static one => one.Topic).Select(static topic => new DescribeLogDirsRequestTopic
@@ -101,6 +102,7 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
             select new ReplicaDescription(partition, one.PartitionSize, one.OffsetLag, one.IsFutureKey)
             {
                 TieredBytes = one.TieredSize < 0 ? null : one.TieredSize,
+                LeaderBytesPerSecond = one.BytesPerSecond < 0 ? null : one.BytesPerSecond,
             };
         return new LogDirectoryDescription(directory.LogDir, [.. replicas])
         {

@@ -1,9 +1,12 @@
 namespace Sluice.Metadata.Balancing;
 
-/// <summary>How much a plan does. Each goal includes those before it.</summary>
+/// <summary>How much a plan does. Each goal up to <see cref="EvenLoad"/> includes those before it.</summary>
 public enum BalanceGoal
 {
     EmptyLeavingBrokers,
     RelieveFullDisks,
     EvenLoad,
+
+    /// <summary>Only changes preferred leaders, and only if that relieves a broker with too much of the traffic.</summary>
+    SpreadBusyLeaders,
 }

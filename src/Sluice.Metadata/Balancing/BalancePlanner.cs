@@ -4,9 +4,11 @@ namespace Sluice.Metadata.Balancing;
 /// Plans which replicas move, for the command line, the console and the controller. The rules, most important first:
 /// <list type="number">
 /// <item>Brokers that leave lose everything. Only active ones get something.</item>
-/// <item>The replicas of a partition are on as many racks as possible, and no disk is full (<see cref="UrgentMoves"/>).</item>
+/// <item>The replicas of a partition are on as many racks as possible, and no disk is full (<see cref="UrgentMoves"/>,
+/// <see cref="DirectoryRelief"/>).</item>
 /// <item>Each broker has its share of each topic, by the size of its disk (<see cref="TopicLevelling"/>).</item>
 /// <item>It has its share of the bytes (<see cref="ByteLevelling"/>), and then of all replicas (<see cref="CountLevelling"/>).</item>
+/// <item>No broker's leaders have much more than their share of the traffic (<see cref="LeaderTraffic"/>).</item>
 /// <item>All lead equally many partitions, of each topic and in all (<see cref="LeaderLevelling"/>).</item>
 /// </list>
 /// A step serves one rule and harms none above it. Whether there is a step depends only on where the replicas are, and a plan ends when
@@ -27,13 +29,21 @@ public static class BalancePlanner
         double maxDiskShare = 1)
     {
         var layout = new Layout(brokers, partitions);
+        if (goal == BalanceGoal.SpreadBusyLeaders)
+        {
+            var leaders = new LeaderLevelling(layout);
+            if (leaders.TrySpreadTraffic()) leaders.Run();
+            return new BalancePlan(layout.ToMoves(), Obstacle: null);
+        }
         var urgent = new UrgentMoves(layout, maxDiskShare);
+        var directories = new DirectoryRelief(layout, urgent);
         string? obstacle = null;
         long steps = -1;
         for (int round = 0; round < MaxRounds && steps != layout.Steps; round++)
         {
             steps = layout.Steps;
             obstacle = urgent.EmptyLeavingBrokers();
+            if (goal >= BalanceGoal.RelieveFullDisks && round == 0) directories.Run();
             if (goal >= BalanceGoal.RelieveFullDisks) urgent.RelieveFullDisks();
             if (goal < BalanceGoal.EvenLoad) continue;
             urgent.SpreadOverRacks();
@@ -42,6 +52,6 @@ public static class BalancePlanner
             new CountLevelling(layout).Run();
         }
         if (goal == BalanceGoal.EvenLoad) new LeaderLevelling(layout).Run();
-        return new BalancePlan(layout.ToMoves(), obstacle);
+        return new BalancePlan(layout.ToMoves(), obstacle) { DirectoryMoves = directories.ToMoves() };
     }
 }

@@ -6,6 +6,9 @@ namespace Sluice.Metadata.Balancing;
 /// <param name="Bytes">The size of its replicas.</param>
 public readonly record struct BrokerLoad(int Replicas, int Leaders, long Bytes)
 {
+    /// <summary>The traffic of the partitions that prefer it as their leader.</summary>
+    public long LeaderBytesPerSecond { get; init; }
+
     /// <summary>Returns the load after some moves, by the ids of the brokers that have any.</summary>
     public static Dictionary<int, BrokerLoad> After(IEnumerable<PlannedPartition> partitions, IEnumerable<ReplicaMove> moves)
     {
@@ -17,7 +20,10 @@ public readonly record struct BrokerLoad(int Replicas, int Leaders, long Bytes)
             foreach (int id in replicas)
             {
                 BrokerLoad load = loads.GetValueOrDefault(id);
-                loads[id] = new(load.Replicas + 1, load.Leaders + (id == replicas[0] ? 1 : 0), load.Bytes + partition.Bytes);
+                loads[id] = new(load.Replicas + 1, load.Leaders + (id == replicas[0] ? 1 : 0), load.Bytes + partition.Bytes)
+                {
+                    LeaderBytesPerSecond = load.LeaderBytesPerSecond + (id == replicas[0] ? partition.BytesPerSecond : 0),
+                };
             }
         }
         return loads;

@@ -38,7 +38,27 @@ internal sealed class LayoutBroker(PlannedBroker planned, int index, int rack)
 
     public double Load => Bytes / Weight;
 
-    public double DiskShareWith(long bytes) => planned.Disk.ShareWith(GainedBytes + bytes);
+    public LayoutDirectory[] Directories { get; } =
+    [
+        .. planned.Directories.OrderBy(static directory => directory.Path, StringComparer.Ordinal)
+            .Select(static directory => new LayoutDirectory(directory)),
+    ];
+
+    /// <summary>A new replica must fit into one directory: 100 GB take all of one of two empty disks of that size, and not half.</summary>
+    public double DiskShareWith(long bytes)
+    {
+        double share = planned.Disk.ShareWith(GainedBytes + bytes);
+        return bytes > 0 && FindEmptiestDirectory(bytes) is { } directory ? Math.Max(share, directory.ShareWith(bytes)) : share;
+    }
+
+    /// <summary>Returns the directory that is least full with so many more bytes, of those that may get replicas.</summary>
+    public LayoutDirectory? FindEmptiestDirectory(long bytes)
+    {
+        LayoutDirectory? best = null;
+        foreach (LayoutDirectory directory in Directories)
+            if (directory.IsOpen && (best is null || directory.ShareWith(bytes) < best.ShareWith(bytes))) best = directory;
+        return best;
+    }
 
     public bool StaysRoomyWith(long bytes) => DiskShareWith(bytes) <= PlannedDisk.RoomyShare;
 

@@ -3,13 +3,18 @@ namespace Sluice.Metadata.Balancing;
 /// <summary>
 /// Evens out the preferred leaders by changing the order of replicas, which copies nothing: first in each topic, then over all topics as
 /// far as each stays even. A broker gives a partition to one that leads at least two fewer, if necessary along a chain of brokers.
+/// Traffic counts more than numbers (<see cref="LeaderTraffic"/>).
 /// </summary>
 internal sealed class LeaderLevelling
 {
     /// <summary>A search for a chain may look at every partition, which a smaller difference is not worth.</summary>
     private const double ChainTolerance = 0.02;
 
+    /// <summary>Traffic and numbers take turns until neither has a step left, which needs two or three rounds.</summary>
+    private const int MaxRounds = 10;
+
     private readonly Layout _layout;
+    private readonly LeaderTraffic _traffic;
     private readonly int[] _leaders;
     private readonly int[] _topics;
     private readonly BrokerTally[] _ofTopics;
@@ -31,14 +36,53 @@ internal sealed class LeaderLevelling
             [.. layout.Topics.Select(topic => new BrokerTally(new(_leaders, topic.First, topic.End - topic.First), layout.Brokers.Length))];
         _led = Array.ConvertAll(layout.Brokers, static _ => new List<int>());
         _places = new int[_leaders.Length];
+        _traffic = new LeaderTraffic(layout, _leaders);
     }
 
     public void Run()
     {
-        foreach (LayoutTopic topic in _layout.Topics) Level(topic.First, topic.End);
-        _isOverTopics = true;
-        Level(0, _leaders.Length);
+        bool hasTraffic = _layout.Active.Any(broker => _traffic.OfBroker(broker.Index) > 0);
+        for (int round = 0; round < MaxRounds; round++)
+        {
+            int[] before = [.. _leaders];
+            _isOverTopics = false;
+            foreach (LayoutTopic topic in _layout.Topics) Level(topic.First, topic.End);
+            _isOverTopics = true;
+            Level(0, _leaders.Length);
+            if (!hasTraffic) break;
+            TrySpreadTraffic();
+            if (before.AsSpan().SequenceEqual(_leaders)) break;
+        }
         for (int partition = 0; partition < _leaders.Length; partition++) _layout.Prefer(partition, _leaders[partition]);
+    }
+
+    /// <summary>Lets hot brokers give leaders away, the busiest first. Returns true if any has. <see cref="Run"/> must follow then.</summary>
+    public bool TrySpreadTraffic()
+    {
+        bool hasChanged = false;
+        for (int partition = 0; partition < _leaders.Length; partition++) Note(partition);
+        foreach (int from in _layout.Active.Select(static broker => broker.Index).OrderByDescending(_traffic.OfBroker))
+        {
+            if (!_traffic.IsHot(from)) continue;
+            int[] busiestFirst = [.. _led[from].OrderByDescending(_traffic.OfPartition)];
+            foreach (int partition in busiestFirst.TakeWhile(_ => !_traffic.IsRelieved(from)))
+            {
+                int to = FindQuietestHolder(partition);
+                if (_layout.Partitions[partition].IsPinned || !_traffic.Helps(partition, from, to)) continue;
+                HandOver(partition, to);
+                hasChanged = true;
+            }
+        }
+        foreach (List<int> led in _led) led.Clear();
+        return hasChanged;
+    }
+
+    private int FindQuietestHolder(int partition)
+    {
+        int best = _leaders[partition];
+        foreach (int holder in _layout.HoldersOf(partition))
+            if (_layout.Brokers[holder].IsActive && _traffic.OfBroker(holder) < _traffic.OfBroker(best)) best = holder;
+        return best;
     }
 
     private void Level(int first, int end)
@@ -112,7 +156,7 @@ internal sealed class LeaderLevelling
         int from = _leaders[partition];
         BrokerTally topic = _ofTopics[_topics[partition]];
         return _layout.Brokers[from].IsActive && _layout.Brokers[to].IsActive && (!_isOverTopics || topic[from] > topic[to])
-            && !_layout.Partitions[partition].IsPinned;
+            && !_layout.Partitions[partition].IsPinned && _traffic.Allows(partition, from, to);
     }
 
     /// <summary>Returns the former leader.</summary>
@@ -123,6 +167,7 @@ internal sealed class LeaderLevelling
         (_led[from][place], _places[last]) = (last, place);
         _led[from].RemoveAt(_led[from].Count - 1);
         _ofTopics[_topics[partition]].Replace(partition, to);
+        _traffic.OnHandedOver(partition, from, to);
         Note(partition);
         return from;
     }

@@ -10,6 +10,9 @@ namespace Sluice.Metadata.Balancing;
 public sealed record PlannedBroker(
     int Id, string? Rack = null, PlannedBrokerRole Role = PlannedBrokerRole.Active, PlannedDisk Disk = default)
 {
+    /// <summary>Its online log directories, if it has several.</summary>
+    internal PlannedDirectory[] Directories { get; init; } = [];
+
     /// <summary>Says if it is demoted or drained. Its role already keeps everything away from it, so this is only for messages.</summary>
     internal BrokerAvailability Demotion { get; private init; }
 

@@ -63,7 +63,8 @@ internal sealed class UrgentMoves(Layout layout, double maxDiskShare)
         TryMove(replica, to => !layout.HasSiblingIn(replica, to.Rack) && to.HasRoomFor(layout.BytesOf(replica), from));
     }
 
-    private void Relieve(int replica)
+    /// <summary>Moves a replica off a full disk, if another broker has room.</summary>
+    public void Relieve(int replica)
     {
         if (layout.LoadOf(replica) == 0) return;
         TryMove(replica, to => to.StaysRoomyWith(layout.BytesOf(replica)) && layout.KeepsRacks(replica, to));

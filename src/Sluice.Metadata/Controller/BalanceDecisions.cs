@@ -8,9 +8,9 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Metadata.Controller;
 
 /// <summary>
-/// When the controller moves replicas by itself. It acts on three events only: a dead broker, a full disk, and other brokers than those
-/// that it last balanced. It notes those in the metadata, so that the next controller finishes what is half done, and nothing moves again
-/// just because sizes have changed. Only the lane that owns the <see cref="Controller"/> may call it.
+/// When the controller moves replicas by itself. It acts on four events only: a dead broker, a full disk, leaders that stay too busy, and
+/// other brokers than those that it last balanced. It notes those in the metadata, so that the next controller finishes what is half done,
+/// and nothing moves again just because sizes have changed. Only the lane that owns the <see cref="Controller"/> may call it.
 /// </summary>
 public sealed class BalanceDecisions
 {
@@ -19,6 +19,8 @@ public sealed class BalanceDecisions
 
     private readonly Controller _controller;
     private readonly MoveQueue _moves = new();
+    private readonly DirectoryOrders _directories = new();
+    private readonly HotBrokers _hot = new();
     private readonly Dictionary<int, LoadReport> _loads = [];
     private BrokerPresence _presence = new();
     private DemotedBrokers _demoted = DemotedBrokers.None;
@@ -58,6 +60,7 @@ public sealed class BalanceDecisions
             DropPlan("sluice.balance.enable is false");
             _presence = new BrokerPresence();
             _loads.Clear();
+            _hot.PauseUntil(now);
             return [];
         }
         bool hasChanged = _presence.Look(Image, _controller.Sessions, DeadMs, now);
@@ -65,8 +68,9 @@ public sealed class BalanceDecisions
         FollowDemotions();
         foreach (int id in _loads.Keys)
             if (!Image.Cluster.IsActive(id)) _loads.Remove(id);
+        _hot.Look(_loads, now);
         if (_moves.Advance(_controller.View) is not { } records) return _goal is null ? [] : EndPlan(now);
-        _movedAt = now;
+        if (_goal != BalanceGoal.SpreadBusyLeaders) _movedAt = now;
 
         // If the broker returns when only some of its replicas are replaced, it must be filled again.
         return _goal == BalanceGoal.EmptyLeavingBrokers && BalancedMembers is not null ? [NoteMembers(null), .. records] : records;
@@ -81,7 +85,8 @@ public sealed class BalanceDecisions
         string members = ListMembers();
         bool isUneven = members != (BalancedMembers ?? "") && now >= _operatorUntil;
         int[] full = ListFull(now);
-        bool isDue = isUneven || full.Length > 0 || _presence.Away.Any(id => Image.Topics.CountReplicas(id) > 0);
+        int[] hot = ListHot(now);
+        bool isDue = isUneven || full.Length > 0 || hot.Length > 0 || _presence.Away.Any(id => Image.Topics.CountReplicas(id) > 0);
         if (!isDue) Status = _moves.Obstacle;
         if (!isDue || MustWait(now)) return null;
         _surveyAt = now.PlusMs(PeriodMs);
@@ -89,6 +94,7 @@ public sealed class BalanceDecisions
         {
             SilentControllers = [.. silentVoters.Where(id => Image.Cluster.Broker(id) is null)],
             Full = full,
+            Hot = hot,
             StuckMoves = _moves.Obstacle,
             Members = isUneven ? members : null,
             WaitsForFollowers = now.MsSince(_presence.ChangedAt) < DeadMs,
@@ -101,10 +107,16 @@ public sealed class BalanceDecisions
         if (survey != _survey) return;
         (_survey, _goal, _members) = (null, verdict.Goal, survey.Members);
         _moves.Reset(verdict.Moves);
+        _directories.Reset(verdict.DirectoryMoves);
         double mebibytes = verdict.Moves.Sum(static move => (double)move.Bytes) / (1 << 20);
         Status = verdict.Moves.Length == 0 ? verdict.Reason : string.Create(
             CultureInfo.InvariantCulture,
             $"{verdict.Reason} Partitions to change: {verdict.Moves.Length}, with {mebibytes:F0} MiB to copy.");
+        if (verdict.DirectoryMoves.Length > 0)
+            Status += string.Create(CultureInfo.InvariantCulture, $" Replicas that change disks: {verdict.DirectoryMoves.Length}.");
+
+        // The brokers carry those out by themselves, and log when they have ended.
+        if (verdict is { Goal: BalanceGoal.RelieveFullDisks, Moves: [] }) _goal = null;
     }
 
     internal void OnActivated(Instant now)
@@ -117,14 +129,17 @@ public sealed class BalanceDecisions
     internal bool OnHeartbeat(BrokerHeartbeatRequest request, Instant now)
     {
         if (!IsEnabled || !Image.Cluster.IsActive(request.BrokerId)) return false;
-        if (request.ReplicaSizes is { } sizes)
+        if (request.ReplicaSizes is not null)
         {
-            // No more than the metadata has, so that a peer can't fill the memory.
-            PlannedDisk disk = default(PlannedDisk).Plus(request.TotalBytes, request.UsableBytes);
-            _loads[request.BrokerId] = new LoadReport(now, disk, [.. sizes.Take(Image.Topics.PartitionCount)]);
+            LoadReport report = _loads[request.BrokerId] = LoadReport.Of(request, Image.Topics.PartitionCount, now);
+            if (report.MovesBetweenDirectories) _directories.OnMoving(request.BrokerId, now);
         }
         return !_loads.TryGetValue(request.BrokerId, out LoadReport? last) || now.MsSince(last.At) >= PeriodMs;
     }
+
+    /// <summary>Returns the moves between its log directories that a broker is to begin, or null.</summary>
+    internal List<BrokerHeartbeatResponseLogDirMove>? TakeDirectoryMoves(int brokerId, Instant now) =>
+        _directories.Take(brokerId, Image.Topics, now);
 
     /// <summary>An operator has begun or cancelled reassignments, and may be about to send more.</summary>
     internal void OnReassigned(AlterPartitionReassignmentsResponse response)
@@ -159,8 +174,14 @@ public sealed class BalanceDecisions
     private int[] ListFull(Instant now)
     {
         Instant deletedAt = _movedAt.PlusMs(CalmMs).PlusMs(_controller.View.Layers.Long("log.segment.delete.delay.ms"));
-        return now < deletedAt ? [] : [.. _loads.Where(static load => load.Value.Disk.IsFull).Select(static load => load.Key).Order()];
+        if (now < deletedAt) return [];
+        long restMs = deletedAt.MsSince(_movedAt);
+        return [.. _loads.Keys.Where(id => _loads[id].HasFullDisk && _directories.HasRested(id, restMs, now)).Order()];
     }
+
+    /// <summary>Without automatic elections, another preferred leader would not move any traffic.</summary>
+    private int[] ListHot(Instant now) =>
+        now >= _operatorUntil && _controller.View.Layers.Boolean("auto.leader.rebalance.enable") ? _hot.ListHotFor(CalmMs, now) : [];
 
     private bool MustWait(Instant now)
     {
@@ -206,12 +227,14 @@ public sealed class BalanceDecisions
         if (_goal is not null) Status = $"No more moves of the plan begin, because {reason}.";
         (_survey, _goal) = (null, null);
         _moves.Reset([]);
+        _directories.Reset([]);
     }
 
     private List<MetadataRecord> EndPlan(Instant now)
     {
         List<MetadataRecord> records = [.. _controller.Topics.ElectPreferredLeaders()];
         if (_goal == BalanceGoal.EvenLoad && !_moves.HasSkipped) records.Add(NoteMembers(_members));
+        if (_goal == BalanceGoal.SpreadBusyLeaders) _hot.PauseUntil(now.PlusMs(DeadMs));
         Status = DescribeEnd();
         _goal = null;
         _surveyAt = now.PlusMs(2 * PeriodMs); // until then, reports may be from before the last move

@@ -9,8 +9,6 @@ namespace Sluice.Metadata.Controller;
 /// </summary>
 public sealed class BalanceSurvey
 {
-    private const long MaxReplicaBytes = 1L << 46;
-
     /// <summary>A partition that lacks a replica still takes records, but one on a full disk does not.</summary>
     private const double MaxDiskShare = 0.85;
 
@@ -31,6 +29,9 @@ public sealed class BalanceSurvey
 
     /// <summary>The brokers whose disks are to be relieved.</summary>
     internal int[] Full { get; init; } = [];
+
+    /// <summary>The brokers whose leaders have had too much of the traffic for a while.</summary>
+    internal int[] Hot { get; init; } = [];
 
     /// <summary>The brokers among which the load is to be evened out, or null if that is not due.</summary>
     internal string? Members { get; init; }
@@ -58,7 +59,7 @@ public sealed class BalanceSurvey
             string reason = $"Broker {Join(missed)} has been away for longer than {BalanceDecisions.DeadSetting}, so others replace it.";
             return new(reason, BalanceGoal.EmptyLeavingBrokers, plan.Moves);
         }
-        BalanceVerdict verdict = Members is null && Full.Length == 0 ? new(StuckMoves, null, []) : DecideOnLoad(partitions);
+        BalanceVerdict verdict = Members is null && Full.Length + Hot.Length == 0 ? new(StuckMoves, null, []) : DecideOnLoad(partitions);
         return plan.Obstacle is null ? verdict : verdict with { Reason = $"{plan.Obstacle} {verdict.Reason}".TrimEnd() };
     }
 
@@ -73,12 +74,30 @@ public sealed class BalanceSurvey
         // A whole plan would pass over a demoted broker, and still be noted as done for all brokers. Only a full disk can't wait.
         int[] demoted = [.. _image.Cluster.Brokers.Keys.Where(id => _image.Cluster.IsActive(id) && _demoted.Contains(id))];
         if (demoted.Length > 0 && Full.Length == 0) return WaitForDemoted(demoted[0]);
+        if (Members is null && Full.Length == 0) return DecideOnTraffic(partitions);
         BalanceGoal goal = Members is null || demoted.Length > 0 ? BalanceGoal.RelieveFullDisks : BalanceGoal.EvenLoad;
-        ReplicaMove[] moves = BalancePlanner.Plan(ListBrokers(PlannedBrokerRole.Fenced), partitions, goal).Moves;
+        BalancePlan plan = BalancePlanner.Plan(ListBrokers(PlannedBrokerRole.Fenced), partitions, goal);
+        var verdict = new BalanceVerdict(null, goal, plan.Moves) { DirectoryMoves = plan.DirectoryMoves };
+        bool isEmpty = plan.Moves.Length + plan.DirectoryMoves.Length == 0;
         if (goal == BalanceGoal.EvenLoad)
-            return new(moves.Length > 0 ? $"The load is spread over the brokers {Members}." : null, goal, moves);
+            return isEmpty ? verdict : verdict with { Reason = $"The load is spread over the brokers {Members}." };
         string full = $"The disk of broker {Join(Full)} is more than 80 % full";
-        return moves.Length > 0 ? new($"{full}.", goal, moves) : new($"{full}, but no other broker can take its replicas.", null, []);
+        if (!isEmpty) return verdict with { Reason = $"{full}." };
+        if (Hot.Length > 0 && demoted.Length == 0 && DecideOnTraffic(partitions) is { Goal: not null } spread) return spread;
+        return new($"{full}, but no other broker can take its replicas.", null, []);
+    }
+
+    private BalanceVerdict DecideOnTraffic(PlannedPartition[] partitions)
+    {
+        // A replica that is out of sync would be preferred, but not elected.
+        IEnumerable<PlannedPartition> electable =
+            from planned in partitions
+            let state = _image.Topics.Partition(planned.Partition.Topic, planned.Partition.Partition)!
+            select state.Isr.Length < state.Replicas.Length ? planned with { IsPinned = true } : planned;
+        ReplicaMove[] moves = BalancePlanner.Plan(ListBrokers(PlannedBrokerRole.Fenced), electable, BalanceGoal.SpreadBusyLeaders).Moves;
+        string hot = $"The leaders on broker {Join(Hot)} have more than their share of the traffic";
+        if (moves.Length > 0) return new($"{hot}.", BalanceGoal.SpreadBusyLeaders, moves);
+        return new($"{hot}, but other preferred leaders would not help.", null, []);
     }
 
     private BalanceVerdict WaitForDemoted(int brokerId)
@@ -99,20 +118,24 @@ public sealed class BalanceSurvey
         (from broker in _image.Cluster.Brokers.Values
          where broker.IsActive
          let role = broker.AllDirectoriesCordoned ? PlannedBrokerRole.Cordoned : PlannedBrokerRole.Active
-         select new PlannedBroker(broker.Id, broker.Rack, role, _loads[broker.Id].Disk).With(_demoted))
+         let directories = _loads[broker.Id].ListDirectories(_image.Topics)
+         select new PlannedBroker(broker.Id, broker.Rack, role, _loads[broker.Id].Disk) { Directories = directories }.With(_demoted))
         .Concat(_dead.Select(id => new PlannedBroker(id, _image.Cluster.Broker(id)?.Rack, ofDead)));
 
     private PlannedPartition[] ListPartitions()
     {
         // The largest replica counts, because the others may still grow to its size.
-        Dictionary<(Uuid, int), long> sizes = _loads.Values.SelectMany(static load => load.Sizes).AggregateBy(
-            static size => (size.TopicId, size.PartitionIndex), 0L, static (most, size) => Math.Clamp(size.Bytes, most, MaxReplicaBytes))
+        var sizes = _loads.Values.SelectMany(static load => load.Sizes).AggregateBy(
+            static size => (size.TopicId, size.PartitionIndex), (Bytes: 0L, Traffic: 0L),
+            static (all, size) =>
+                (Math.Max(all.Bytes, LoadReport.Plausible(size.Bytes)), all.Traffic + LeaderTraffic.Plausible(size.BytesPerSecond)))
             .ToDictionary();
         return [.. _image.Topics.ByName.Values.SelectMany(topic => topic.Partitions.Select((partition, index) =>
         {
             var name = new TopicPartition(topic.Name, index);
             bool isPinned = !partition.HasLeader || (partition.IsReassigning && !_ownMoves.Contains(name));
-            return new PlannedPartition(name, MoveQueue.TargetOf(partition), sizes.GetValueOrDefault((topic.Id, index)), isPinned);
+            (long bytes, long traffic) = sizes.GetValueOrDefault((topic.Id, index));
+            return new PlannedPartition(name, MoveQueue.TargetOf(partition), bytes, isPinned) { BytesPerSecond = traffic };
         }))];
     }
 }

@@ -39,6 +39,7 @@ public sealed class BrokerDecisions
             BrokerHeartbeats.Decide(view, _controller.Sessions, request, nextOffset, now, _controller.Demotions.MayUnfence(request));
         result.Response.WantsLoad = result.Response.ErrorCode == 0 && _controller.Balance.OnHeartbeat(request, now);
         result.Response.KeptReplicasVersion = _controller.KeptTopics.Reports.OnHeartbeat(request, view.Image);
+        if (result.Response.ErrorCode == 0) result.Response.LogDirMoves = _controller.Balance.TakeDirectoryMoves(request.BrokerId, now);
         if (!isNews) return result;
 
         // In the same decision, so that a broker that is unfenced finds its partitions with leaders.

@@ -3,6 +3,7 @@ request DescribeLogDirs key 35 v1-5 flexible v2+
   Topics  []Topic?
     Topic       string
     Partitions  []int32
+  IncludeTraffic  bool  v2+ tag10180  # only Sluice
   IncludeStorage  bool  v2+ tag21324  # only Sluice
   IncludeTiered   bool  v2+ tag21325  # only Sluice
 
@@ -19,6 +20,7 @@ response DescribeLogDirs key 35 v1-5 flexible v2+
         PartitionSize   int64
         OffsetLag       int64
         IsFutureKey     bool
+        BytesPerSecond  int64  v2+ tag10180 =-1  # only Sluice, and only if the request has IncludeTraffic
         TieredSize      int64  v2+ tag21325  # only Sluice, and only if the request has IncludeTiered; -1 if it is not known
     TotalBytes   int64         v4+ =-1
     UsableBytes  int64         v4+ =-1

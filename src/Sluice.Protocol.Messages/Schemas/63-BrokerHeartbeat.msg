@@ -20,6 +20,10 @@ request BrokerHeartbeat key 63 v0-2 flexible v0+
     TopicId         uuid
     PartitionIndex  int32
     Bytes           int64
+    BytesPerSecond  int64  tag10180
+    LogDir          int32  tag10181 =-1  # an index in LogDirs
+    FutureLogDir    int32  tag10182 =-1
+    FutureBytes     int64  tag10183
   TotalBytes             int64         v0+ tag10002
   UsableBytes            int64         v0+ tag10003
   HasVitals              bool          v0+ tag10004
@@ -36,6 +40,11 @@ request BrokerHeartbeat key 63 v0-2 flexible v0+
       ProducerId     int64
       ProducerEpoch  int16
       FirstOffset    int64
+  LogDirs                []LogDir?     v0+ tag10180 =null
+    Path         string
+    TotalBytes   int64
+    UsableBytes  int64
+    IsCordoned   bool
 
 response BrokerHeartbeat key 63 v0-2 flexible v0+
   ThrottleTimeMs  int32
@@ -45,3 +54,7 @@ response BrokerHeartbeat key 63 v0-2 flexible v0+
   ShouldShutDown  bool
   WantsLoad       bool          v0+ tag10000
   KeptReplicasVersion  int64    v0+ tag10160
+  LogDirMoves     []LogDirMove?  v0+ tag10180 =null
+    TopicId         uuid
+    PartitionIndex  int32
+    Path            string

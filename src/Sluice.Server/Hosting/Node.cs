@@ -190,6 +190,7 @@ public sealed class Node : INode
         _parts.Housekeeping.Start();
         _parts.Cleaner.Start();
         _parts.Mover.Start();
+        _parts.Traffic.Start(_parts.Housekeeping.Lane);
         _parts.Scrubber.Start();
         _parts.Tiering?.Start();
 

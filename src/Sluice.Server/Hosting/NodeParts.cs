@@ -4,6 +4,7 @@ using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Replication.Raft;
+using Sluice.Server.Balancing;
 using Sluice.Server.Groups;
 using Sluice.Server.Metrics;
 using Sluice.Server.Network.Authentication;
@@ -45,6 +46,7 @@ internal sealed class NodeParts
         Tiering = TieredStorage.Create(seams, View, Housekeeping, now => Lifecycle!.HasSession(now), events.OnLaneFailed);
         Cleaner = NodeBackground.CreateCleaner(seams, events, this);
         Mover = NodeBackground.CreateMover(seams, events, this);
+        Traffic = new TrafficMeter(View);
         Scrubber = new Scrubber(seams, View, directories.Data, events.OnLaneFailed);
         Groups = NodeCoordinators.CreateGroups(settings, seams, View, RequestFlush, events.OnLaneFailed);
         Partitions = NodeReplicas.CreateServices(settings, seams, this);
@@ -109,6 +111,8 @@ internal sealed class NodeParts
     public LogCleaner Cleaner { get; }
 
     public ReplicaMover Mover { get; }
+
+    public TrafficMeter Traffic { get; }
 
     public Scrubber Scrubber { get; }
 

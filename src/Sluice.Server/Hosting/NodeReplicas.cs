@@ -1,4 +1,5 @@
 using Sluice.Metadata.Images;
+using Sluice.Server.Balancing;
 using Sluice.Server.Network.Quotas;
 using Sluice.Server.Quorum.Registration;
 using Sluice.Server.Replicas;
@@ -66,7 +67,7 @@ internal static class NodeReplicas
         {
             LogEnds = parts.Replicas.Leaderless,
             AddKeptReplicas = parts.Replicas.KeptReport.AddTo,
-            AddLoad = heartbeat => ReplicaSizes.AddTo(heartbeat, parts.View.Current.Topics.Topics, parts.Housekeeping.Spaces.Values),
+            Balance = new BalanceAgent(parts.View, parts.Housekeeping.Spaces, parts.Traffic, parts.Mover),
         };
 
     /// <summary>Creates the part that makes the replicas follow the metadata.</summary>
@@ -80,6 +81,7 @@ internal static class NodeReplicas
             Directories = directories.Data,
             AreDirectoriesComplete = directories.IsComplete,
             MaxRecoveryLanesPerDirectory = (int)Math.Clamp(seams.Memory.RecoveryLanes / settings.Disk.LogDirs.Count, 1, int.MaxValue),
+            Spaces = parts.Housekeeping.Spaces,
             Partitions = parts.Partitions,
             Fetchers = parts.Fetchers,
             Leaderless = new LeaderlessReplicas(settings.NodeId, () => parts.Lifecycle.OnLogEndsChanged()),

@@ -14,7 +14,8 @@ internal static class ReplicaApis
         return
         [
             new AlterReplicaLogDirsHandler(directories, parts.Mover, pool.Requests, repairs),
-            new DescribeLogDirsHandler(directories, parts.Housekeeping.Spaces, repairs, parts.Sharing.Letters, () => parts.Network.Loops),
+            new DescribeLogDirsHandler(
+                directories, parts.Housekeeping.Spaces, repairs, parts.Sharing.Letters, () => parts.Network.Loops, parts.Traffic),
         ];
     }
 }

@@ -1,4 +1,6 @@
+using Sluice.Metadata.Balancing;
 using Sluice.Metadata.Images;
+using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
 
@@ -10,7 +12,9 @@ namespace Sluice.Server.Replicas;
 /// </summary>
 /// <param name="directories">The log directories that could be opened.</param>
 /// <param name="isComplete">True if that was possible for all directories.</param>
-internal sealed class LogDirectoryChooser(IReadOnlyList<LogDirectory> directories, bool isComplete)
+/// <param name="spaces">The space on their disks.</param>
+internal sealed class LogDirectoryChooser(
+    IReadOnlyList<LogDirectory> directories, bool isComplete, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces)
 {
     private readonly Dictionary<LogDirectory, int> _replicaCounts = [];
 
@@ -33,7 +37,8 @@ internal sealed class LogDirectoryChooser(IReadOnlyList<LogDirectory> directorie
         if (mayBeElsewhere && (!isComplete || directories.Any(static directory => directory.IsOffline))) return null;
         if (isAssigned) return directories.FirstOrDefault(directory => directory.Id == assigned && !directory.IsOffline);
         return directories.Where(static directory => !directory.IsOffline)
-            .MinBy(directory => (CordonedDirectories.Contains(settings.Layers, directory), directory.IsBelowReserve, CountIn(directory)));
+            .MinBy(directory => (
+                CordonedDirectories.Contains(settings.Layers, directory), directory.IsBelowReserve, IsTight(directory), CountIn(directory)));
     }
 
     /// <summary>True if this replica can't become the leader before it has copied the records of others.</summary>
@@ -56,6 +61,10 @@ internal sealed class LogDirectoryChooser(IReadOnlyList<LogDirectory> directorie
     private bool IsLost(Uuid assigned) => assigned == ReplicaDirectories.Lost
         || (isComplete && assigned != ReplicaDirectories.Unassigned && assigned != ReplicaDirectories.Migrating
             && directories.All(directory => directory.Id != assigned));
+
+    /// <summary>A disk that balancing has just relieved has few replicas, and would get the next ones.</summary>
+    private bool IsTight(LogDirectory directory) => spaces[directory].Last is { } space
+        && default(PlannedDisk).Plus(space.TotalBytes, space.UsableBytes).ShareWith(0) >= PlannedDisk.RoomyShare;
 
     private int CountIn(LogDirectory directory) => _replicaCounts.GetValueOrDefault(directory);
 }

@@ -34,7 +34,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
             new LaneSettings("replicas"), PassiveLaneOwner.Instance, transport: null, services.Events.OnLaneFailed);
         _services = services;
         _settings = settings;
-        var placement = new LogDirectoryChooser(services.Directories, services.AreDirectoriesComplete);
+        var placement = new LogDirectoryChooser(services.Directories, services.AreDirectoriesComplete, services.Spaces);
         _kept = new KeptReplicas(services, Lane, OnLogSealed);
         _host = new ReplicaHost(services, placement, _kept, OnReplicaDeleted);
         _full = new FullReplicas(services);

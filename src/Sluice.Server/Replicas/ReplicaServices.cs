@@ -4,6 +4,7 @@ using Sluice.Metadata.Images;
 using Sluice.Server.Quorum;
 using Sluice.Server.Replicas.Followers;
 using Sluice.Server.Replicas.Partitions;
+using Sluice.Server.Runtime;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;
@@ -22,6 +23,8 @@ internal sealed record ReplicaServices
 
     /// <summary>True if every directory of <c>log.dirs</c> could be opened.</summary>
     public required bool AreDirectoriesComplete { get; init; }
+
+    public required IReadOnlyDictionary<LogDirectory, SpaceGauge> Spaces { get; init; }
 
     /// <summary>The most lanes that the memory allows, whatever <c>num.recovery.threads.per.data.dir</c> says.</summary>
     public required int MaxRecoveryLanesPerDirectory { get; init; }

@@ -29,6 +29,7 @@ internal static class BalanceApi
         routes.Ask("balance/progress", BrokersJson.Default.ProgressPage, JudgeAsync);
         routes.Change("POST", "balance/moves", MoveAsync);
         routes.Change("POST", "balance/leaders", static call => call.Admin.ElectLeadersAsync(cancellationToken: call.Cancellation));
+        CopiesApi.Map(routes);
     }
 
     private static async Task<BalancePage> PlanAsync(Call call)
@@ -39,8 +40,13 @@ internal static class BalanceApi
         ClusterDescription cluster = await call.Admin.DescribeClusterAsync(cancellationToken: call.Cancellation);
         ClusterLoad load = await ClusterLoad.ReadAsync(
             call.Watch.Controllers, cluster.Brokers, new LogDirectoryReader(call.Admin, warnings.Add), call.Cancellation);
-        ReplicaMove[] moves = BalancePlanner.Plan(load.Brokers, load.Partitions).Moves;
-        return new BalancePage([.. load.Compare(moves).Select(ToRow)], [.. moves.Select(ToRow)], load.UnderWay.Length, warnings);
+        BalancePlan plan = BalancePlanner.Plan(load.Brokers, load.Partitions);
+        warnings.AddRange(load.DescribeLimits(plan));
+        if (load.LacksTraffic) warnings.Add(ClusterLoad.NoTraffic);
+        return new BalancePage(
+            [.. load.Compare(plan.Moves).Select(ToRow)], [.. plan.Moves.Select(ToRow)], load.UnderWay.Length, warnings,
+            DiskChange.List(load, plan), [.. plan.DirectoryMoves.Select(DirectoryMoveRow.Of)],
+            [.. load.ListDirectoryMoves().Select(DirectoryMoveRow.Of)]);
     }
 
     private static LoadRow ToRow(BrokerChange one) =>

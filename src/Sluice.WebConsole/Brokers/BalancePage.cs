@@ -1,9 +1,12 @@
+using Sluice.Inspection;
 using Sluice.Metadata.Balancing;
 
 namespace Sluice.WebConsole.Brokers;
 
 /// <summary>A plan, and what it changes for each broker.</summary>
-internal sealed record BalancePage(LoadRow[] Brokers, MoveRow[] Moves, int UnderWay, List<string> Warnings);
+internal sealed record BalancePage(
+    LoadRow[] Brokers, MoveRow[] Moves, int UnderWay, List<string> Warnings, DiskChange[] Disks, DirectoryMoveRow[] DirectoryMoves,
+    DirectoryMoveRow[] DirectoryMovesUnderWay);
 
 /// <summary>A broker before and after a plan.</summary>
 internal sealed record LoadRow(int Id, string? Remark, BrokerLoad Before, BrokerLoad After, int? DiskPercentBefore, int? DiskPercentAfter);

@@ -14,4 +14,7 @@ namespace Sluice.WebConsole.Brokers;
 [JsonSerializable(typeof(MoveRow[]))]
 [JsonSerializable(typeof(OpenMove[]))]
 [JsonSerializable(typeof(ProgressPage))]
+[JsonSerializable(typeof(CopiesPage))]
+[JsonSerializable(typeof(CopiesQuestion))]
+[JsonSerializable(typeof(DirectoryMoveRow[]))]
 internal sealed partial class BrokersJson : JsonSerializerContext;

@@ -57,22 +57,28 @@ internal sealed class BalanceCommand : FriendlyCommand
             run.Warn(warning);
         });
         ClusterState state = await ClusterState.ReadAsync(cluster, leaving);
-        if (run.Get(_cancel)) return await CancelAsync(cluster, state.UnderWay, run);
-        ReplicaMove[] moves = state.Plan();
+        if (run.Get(_cancel)) return await CancelAsync(cluster, state, run);
+        BalancePlan plan = state.Plan();
+        ReplicaMove[] moves = plan.Moves;
         if (moves.Length == 0)
         {
             // The report would say that these brokers can be stopped.
             foreach (int id in leaving) await HiddenTopics.EnsureNoneAsync(client.Admin, id, CancellationToken.None);
         }
-        BalanceReport.Write(run.Terminal.Out, state, moves, isDetailed: run.IsDryRun);
+        BalanceReport.Write(run.Terminal.Out, state, plan, isDetailed: run.IsDryRun);
         if (run.IsDryRun) return ExitCode.Ok;
-        if (moves.Length > 0) run.Confirm($"This changes the replicas of {HumanText.FormatCount(moves.Length, "partition")}.");
+        int changed = moves.Select(static move => move.Partition).Union(plan.DirectoryMoves.Select(static move => move.Partition)).Count();
+        if (changed > 0) run.Confirm($"This changes the replicas of {HumanText.FormatCount(changed, "partition")}.");
 
         // Until here, Ctrl-C simply ends the process.
         CancellationToken stop = run.Terminal.ListenForStop();
         foreach (int id in leaving) await CordonAsync(cluster, id, run, stop);
         using IDisposable waiting = run.Terminal.Waits.For("the replicas to be copied");
+        var disks = new DirectoryBalancer(cluster);
+        DirectoryMove[] betweenDisks = [.. state.ListDirectoryMoves(), .. plan.DirectoryMoves];
+        await disks.StartAsync(plan.DirectoryMoves);
         await MoveAsync(state.UnderWay, moves);
+        await disks.WaitAsync(betweenDisks, progress, stop);
         if (leaving.Length > 0)
         {
             // Topics may have been created between the plan and the cordon.
@@ -81,7 +87,7 @@ internal sealed class BalanceCommand : FriendlyCommand
             await EnsureEmptyAsync(cluster, leaving, stop);
         }
         progress.Clear();
-        if (moves.Length + state.UnderWay.Length > 0) run.Terminal.Out.WriteLine("Done.");
+        if (moves.Length + state.UnderWay.Length + betweenDisks.Length > 0) run.Terminal.Out.WriteLine("Done.");
         return ExitCode.Ok;
 
         async Task MoveAsync(ReplicaMove[] underWay, ReplicaMove[] planned)
@@ -123,17 +129,21 @@ internal sealed class BalanceCommand : FriendlyCommand
     }
 
     /// <summary>Cancels all moves that are under way. Their partitions keep the replicas that they had.</summary>
-    private static async Task<int> CancelAsync(BalancedCluster cluster, ReplicaMove[] underWay, CommandRun run)
+    private static async Task<int> CancelAsync(BalancedCluster cluster, ClusterState state, CommandRun run)
     {
+        ReplicaMove[] underWay = state.UnderWay;
+        DirectoryMove[] betweenDisks = state.ListDirectoryMoves();
         if (run.IsDryRun)
         {
             foreach (ReplicaMove move in underWay) run.Terminal.Out.WriteLine(BalanceReport.FormatLine(move));
-            run.Terminal.Out.WriteLine($"Moves that would be cancelled: {underWay.Length}.");
+            foreach (DirectoryMove move in betweenDisks) run.Terminal.Out.WriteLine(BalanceReport.FormatLine(move));
+            run.Terminal.Out.WriteLine($"Moves that would be cancelled: {underWay.Length + betweenDisks.Length}.");
             return ExitCode.Ok;
         }
         TopicPartition[] refused = await cluster.ReassignAsync(underWay, static _ => null, "is still being moved");
+        DirectoryMove[] cancelled = await new DirectoryBalancer(cluster).CancelAsync(betweenDisks);
         await new MoveThrottle(cluster).RemoveAsync();
-        run.Terminal.Out.WriteLine($"Moves cancelled: {underWay.Length - refused.Length}.");
-        return refused.Length > 0 ? ExitCode.Failed : ExitCode.Ok;
+        run.Terminal.Out.WriteLine($"Moves cancelled: {underWay.Length - refused.Length + cancelled.Length}.");
+        return refused.Length > 0 || cancelled.Length < betweenDisks.Length ? ExitCode.Failed : ExitCode.Ok;
     }
 }

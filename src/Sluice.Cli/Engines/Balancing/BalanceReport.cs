@@ -8,6 +8,30 @@ namespace Sluice.Cli.Engines.Balancing;
 /// <summary>What a person reads about a plan.</summary>
 internal static class BalanceReport
 {
+    /// <summary>Less is only noise, such as the commits of idle consumers.</summary>
+    private const long NotableBytesPerSecond = 32 << 10;
+
+    /// <summary>Writes a whole plan, with its disks and its traffic.</summary>
+    public static void Write(TextWriter to, ClusterState state, BalancePlan plan, bool isDetailed)
+    {
+        string[] limits = [.. state.DescribeLimits(plan)];
+        int underWay = state.ListDirectoryMoves().Length;
+        bool changesDisks = plan.DirectoryMoves.Length + underWay > 0;
+        bool isLeaving = state.Brokers.Any(static broker => broker.Role == PlannedBrokerRole.Leaving);
+        bool wouldClaimBalance = plan.Moves.Length + state.UnderWay.Length == 0 && !isLeaving;
+        if (!wouldClaimBalance || (!changesDisks && limits.Length == 0)) Write(to, state, plan.Moves, isDetailed);
+        else if (!changesDisks) to.WriteLine("No move would improve the balance.");
+
+        if (plan.Moves.Length > 0) WriteTraffic(to, state.Compare(plan.Moves));
+        if (underWay > 0) to.WriteLine($"Replicas that are already moving between disks: {underWay}.");
+        if (plan.DirectoryMoves.Length > 0) WriteDisks(to, state, plan, isDetailed);
+        foreach (string limit in limits) to.WriteLine(HumanText.Escape(limit));
+        if (state.LacksTraffic) to.WriteLine(ClusterLoad.NoTraffic);
+    }
+
+    public static string FormatLine(DirectoryMove move) =>
+        HumanText.Escape($"{move.Partition} on broker {move.Broker}: {move.From} -> {move.To}  ({HumanText.FormatSize(move.Bytes)})");
+
     /// <summary>Writes what a plan changes and what it costs.</summary>
     /// <param name="to">Where to write it.</param>
     /// <param name="state">What the plan was made for.</param>
@@ -47,6 +71,28 @@ internal static class BalanceReport
                select $"{move.Partition} {verb} {string.Join(',', move.Current!.Target)} instead of {string.Join(',', move.Move.To)}",
         ];
         return $"The target is not reached, because somebody has cancelled or replaced moves:\n{Sentences.List(partitions)}.";
+    }
+
+    private static void WriteTraffic(TextWriter to, BrokerChange[] changes)
+    {
+        if (changes.All(static change => change.Before.LeaderBytesPerSecond < NotableBytesPerSecond)) return;
+        to.WriteLine($"{"broker",-11} traffic of its leaders");
+        foreach ((PlannedBroker broker, BrokerLoad before, BrokerLoad after) in changes)
+        {
+            to.WriteLine($"{broker.Id,-11} {HumanText.FormatSize(before.LeaderBytesPerSecond)}/s -> "
+                + $"{HumanText.FormatSize(after.LeaderBytesPerSecond)}/s");
+        }
+    }
+
+    private static void WriteDisks(TextWriter to, ClusterState state, BalancePlan plan, bool isDetailed)
+    {
+        to.WriteLine($"{"broker",-11} {"disk in use",-17} log directory");
+        foreach (DiskChange disk in DiskChange.List(state, plan))
+            to.WriteLine($"{disk.Broker,-11} {$"{disk.PercentBefore}% -> {disk.PercentAfter}%",-17} {HumanText.Escape(disk.Path)}");
+        if (isDetailed)
+            foreach (DirectoryMove move in plan.DirectoryMoves) to.WriteLine(FormatLine(move));
+        string size = HumanText.FormatSize(plan.DirectoryMoves.Sum(static move => move.Bytes));
+        to.WriteLine($"Replicas to move between the disks of their brokers: {plan.DirectoryMoves.Length} ({size}).");
     }
 
     private static IEnumerable<string> FormatBrokers(ClusterState state, ReplicaMove[] moves)

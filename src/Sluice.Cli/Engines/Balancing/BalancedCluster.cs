@@ -23,17 +23,6 @@ internal sealed class BalancedCluster(IAdminClient admin, string address, Cluste
 
     public Action<string> Warn { get; } = warn;
 
-    /// <summary>Returns the sizes of the replicas that some partitions have on those of the brokers that respond.</summary>
-    public async Task<List<(int Broker, ReplicaDescription Replica)>> ReadSizesAsync(
-        IEnumerable<int> brokers, IReadOnlyCollection<TopicPartition> partitions, CancellationToken stop) =>
-    [
-        .. from broker in await Directories.ReadAsync(brokers.Intersect(LiveBrokers), partitions, stop)
-           from directory in broker
-           from replica in directory.Replicas
-           where !replica.IsFuture
-           select (broker.Key, replica),
-    ];
-
     /// <summary>Begins or cancels moves.</summary>
     /// <param name="moves">The moves.</param>
     /// <param name="brokersOf">Returns the new brokers of a partition, or null to cancel its move.</param>

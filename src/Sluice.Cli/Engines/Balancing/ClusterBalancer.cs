@@ -19,6 +19,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar bar, 
     private const int PollMs = 250;
 
     private readonly MoveReader _reader = new(cluster.Admin);
+    private readonly CopyReader _copies = new(cluster.Admin);
     private readonly List<TrackedMove> _copying = [];
     private readonly List<TrackedMove> _waiting = [];
     private readonly List<ReplicaMove> _finished = [];
@@ -57,6 +58,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar bar, 
 
     private async Task CarryOutAsync(bool isThrottled)
     {
+        using var display = new CopyDisplay(bar, cluster.Warn);
         try
         {
             while (_copying.Count + _waiting.Count > 0)
@@ -64,8 +66,8 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar bar, 
                 MoveProgress progress = await LookAsync();
                 if (progress.IsOverruled())
                     throw new CommandFailedException($"{BalanceReport.DescribeSuperseded(_superseded)}\n{Advise(isThrottled)}");
-                await ShowAsync(progress);
                 await StartAsync(progress);
+                await ShowAsync(progress, display);
                 if (_copying.Count + _waiting.Count > 0) await Task.Delay(PollMs, stop);
             }
             if (_finished.Count > 0) await cluster.Admin.ElectLeadersAsync(cancellationToken: stop);
@@ -96,13 +98,12 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar bar, 
     }
 
     /// <summary>A broker that is down may only be restarting, so a wait is explained, and goes on.</summary>
-    private async Task ShowAsync(MoveProgress progress)
+    private async Task ShowAsync(MoveProgress progress, CopyDisplay display)
     {
         foreach (string wait in progress.ExplainWaits().Where(_explainedWaits.Add)) cluster.Warn(wait);
-        long finishedBytes = _finished.Sum(static move => move.Bytes);
-        long openBytes = _copying.Concat(_waiting).Sum(static open => open.Move.Bytes);
         string note = $"{_finished.Count} of {_finished.Count + _copying.Count + _waiting.Count} partitions";
-        bar.Show(finishedBytes + await CountCopiedBytesAsync(), finishedBytes + openBytes, note);
+        (CopyReading[]? copies, _) = await _copies.ReadAsync([.. _copying.Select(static copying => copying.Move)], [], stop);
+        display.Show(copies, _waiting.Sum(static waiting => waiting.Move.Bytes), note);
     }
 
     /// <summary>Ctrl-C does not end it, so that the advice can say how many moves have started.</summary>
@@ -119,20 +120,6 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar bar, 
         HashSet<TopicPartition> sent = [.. next.Select(static move => move.Partition)];
         _waiting.RemoveAll(move => sent.Contains(move.Partition));
         _copying.AddRange(from move in next where !refused.Contains(move.Partition) select move with { HasStarted = true });
-    }
-
-    /// <summary>Returns what the new replicas of the moves that are being copied have so far.</summary>
-    private async Task<long> CountCopiedBytesAsync()
-    {
-        ReplicaMove[] moves = [.. _copying.Select(static copying => copying.Move)];
-        var sizes = await cluster.ReadSizesAsync(
-            moves.SelectMany(static move => move.Added), [.. moves.Select(static move => move.Partition)], stop);
-        IEnumerable<long> growing =
-            from move in moves
-            join size in sizes on move.Partition equals size.Replica.Partition
-            where move.Added.Contains(size.Broker)
-            select Math.Min(move.From.Bytes, size.Replica.SizeBytes);
-        return growing.Sum();
     }
 
     private string Advise(bool wasThrottled)

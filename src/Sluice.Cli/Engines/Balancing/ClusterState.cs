@@ -23,16 +23,16 @@ internal sealed record ClusterState(PlannedBroker[] Brokers, PlannedPartition[] 
                 throw CommandFailedException.Usage($"--remove {id}: the cluster has no such broker, only {string.Join(", ", known)}.");
             brokers.Add(new PlannedBroker(id, Role: PlannedBrokerRole.Leaving));
         }
-        return new ClusterState([.. brokers], load.Partitions, load.UnderWay);
+        return new ClusterState([.. brokers], load.Partitions, load.UnderWay) { LacksTraffic = load.LacksTraffic };
     }
 
     /// <summary>Returns the moves that empty the leaving brokers and balance the others.</summary>
     /// <exception cref="CommandFailedException">There are not enough brokers to empty those that leave.</exception>
-    public ReplicaMove[] Plan() => Plan(BalanceGoal.EvenLoad);
+    public BalancePlan Plan() => Plan(BalanceGoal.EvenLoad);
 
     /// <summary>Returns only the moves that empty the leaving brokers, whether they run or not.</summary>
     /// <exception cref="CommandFailedException">There are not enough brokers for that.</exception>
-    public ReplicaMove[] PlanRemoval() => Plan(BalanceGoal.EmptyLeavingBrokers);
+    public ReplicaMove[] PlanRemoval() => Plan(BalanceGoal.EmptyLeavingBrokers).Moves;
 
     /// <summary>Does the same for new partitions only. A broker may not have heard yet that the others have moved.</summary>
     public ReplicaMove[] PlanRemovalSince(ClusterState earlier)
@@ -42,9 +42,9 @@ internal sealed record ClusterState(PlannedBroker[] Brokers, PlannedPartition[] 
         return (this with { Partitions = pinned }).PlanRemoval();
     }
 
-    private ReplicaMove[] Plan(BalanceGoal goal)
+    private BalancePlan Plan(BalanceGoal goal)
     {
         BalancePlan plan = BalancePlanner.Plan(Brokers, Partitions, goal);
-        return plan.Obstacle is null ? plan.Moves : throw new CommandFailedException(plan.Obstacle);
+        return plan.Obstacle is null ? plan : throw new CommandFailedException(plan.Obstacle);
     }
 }

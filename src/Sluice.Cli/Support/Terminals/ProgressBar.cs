@@ -25,14 +25,16 @@ internal sealed class ProgressBar(Terminal terminal, Func<double, string> format
     /// <param name="done">How much is done.</param>
     /// <param name="total">How much there is in all, or null if that is unknown.</param>
     /// <param name="note">What stands at the end of the line.</param>
-    public void Show(long done, long? total = null, string? note = null)
+    /// <param name="showsRate">False if the note has a better rate and time, as for work that grows while it is done.</param>
+    public void Show(long done, long? total = null, string? note = null, bool showsRate = true)
     {
         if (!terminal.IsErrorInteractive) return;
         (long began, long doneBefore) = _first ??= (_time.GetTimestamp(), done);
         TimeSpan elapsed = _time.GetElapsedTime(began);
         if (elapsed - _shownAfter < Pause) return;
         _shownAfter = elapsed;
-        string line = $"{Format(done, total, Math.Max(0, done - doneBefore) / elapsed.TotalSeconds)}  {note}".TrimEnd();
+        string state = showsRate ? Format(done, total, Math.Max(0, done - doneBefore) / elapsed.TotalSeconds) : FormatBar(done, total ?? 0);
+        string line = $"{state}  {note}".TrimEnd();
 
         // A line that wraps could not be overwritten.
         line = line[..Math.Min(line.Length, terminal.GetSize().Columns - 1)];
@@ -49,16 +51,24 @@ internal sealed class ProgressBar(Terminal terminal, Func<double, string> format
         _length = terminal.Waits.BarLength = 0;
     }
 
+    /// <summary>Begins a wait whose notices stand in for the bar where there is no terminal.</summary>
+    public IDisposable WaitFor(Func<string> what) => terminal.Waits.For(what);
+
     public void Dispose() => Clear();
+
+    private static string FormatBar(long done, long total)
+    {
+        double share = Math.Clamp((double)done / Math.Max(1, total), 0, 1);
+        string bar = new string('#', (int)(share * BarWidth)).PadRight(BarWidth, '-');
+        return $"[{bar}] {(int)(share * 100),3} %";
+    }
 
     private string Format(long done, long? total, double rate)
     {
         string amounts = $"{formatAmount(done)}  {formatAmount(rate)}/s";
         if (total is not (> 0 and long all)) return amounts;
-        double share = Math.Clamp((double)done / all, 0, 1);
-        string bar = new string('#', (int)(share * BarWidth)).PadRight(BarWidth, '-');
         double secondsLeft = Math.Min(Math.Ceiling((all - done) / rate), int.MaxValue);
         string left = rate > 0 && done < all ? $"  {HumanText.FormatDuration(TimeSpan.FromSeconds(secondsLeft))} left" : "";
-        return $"[{bar}] {(int)(share * 100),3} %  {amounts}{left}";
+        return $"{FormatBar(done, all)}  {amounts}{left}";
     }
 }

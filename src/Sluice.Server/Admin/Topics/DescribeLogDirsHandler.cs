@@ -2,6 +2,7 @@ using Sluice.Metadata.Features;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Balancing;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Activity;
 using Sluice.Server.Replicas;
@@ -17,7 +18,7 @@ namespace Sluice.Server.Admin.Topics;
 /// <summary>35 DescribeLogDirs (KIP-113, KIP-827): lists the log directories of this node with the sizes of their partitions.</summary>
 internal sealed class DescribeLogDirsHandler(
     IReadOnlyList<LogDirectory> directories, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces, RepairRequests repairs,
-    LetterBoard letters, Func<IEnumerable<ProcessorLoop>> loops)
+    LetterBoard letters, Func<IEnumerable<ProcessorLoop>> loops, TrafficMeter traffic)
     : RequestHandler<DescribeLogDirsRequest>
 {
     public override ApiKey Key => ApiKey.DescribeLogDirs;
@@ -29,6 +30,7 @@ internal sealed class DescribeLogDirsHandler(
         foreach (DescribeLogDirsRequestTopic topic in request.Topics ?? []) wanted!.Of(topic.Topic).UnionWith(topic.Partitions);
         var response = new DescribeLogDirsResponse();
         foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted, request.IncludeTiered));
+        if (request.IncludeTraffic) traffic.Describe(response, view);
         if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (repairs.Describe(view), NodeVersion.Text);
         if (request.IncludeStorage) letters.Describe(response);
         if (request.IncludeStorage) RefusedClients.Describe(loops(), context.Loop.Lane.Now, context.Loop.Lane.NowMs, response);

@@ -1,0 +1,61 @@
+using Sluice.Cli.Support.Terminals;
+using Sluice.Metadata.Balancing;
+
+namespace Sluice.Cli.Engines.Balancing;
+
+/// <summary>Shows a <see cref="MoveForecast"/>: in the progress bar, and without a terminal in the notices of the wait.</summary>
+internal sealed class CopyDisplay : IDisposable
+{
+    private const string Subject = "the replicas to be copied";
+
+    private readonly ProgressBar _bar;
+    private readonly Action<string> _warn;
+    private readonly IDisposable _waiting;
+    private MoveForecast _forecast = MoveForecast.None;
+    private volatile string _notice = Subject;
+    private long _copiedBytes;
+    private bool _hasWarned;
+
+    public CopyDisplay(ProgressBar bar, Action<string> warn)
+    {
+        (_bar, _warn) = (bar, warn);
+        _waiting = bar.WaitFor(() => _notice);
+    }
+
+    /// <param name="copies">The copies, or null if their sizes are unknown.</param>
+    /// <param name="waitingBytes">The size of the moves that have not started.</param>
+    /// <param name="count">Says how many moves have ended.</param>
+    public void Show(CopyReading[]? copies, long waitingBytes, string count)
+    {
+        if (copies is null)
+        {
+            (_forecast, _notice) = (MoveForecast.None, $"{Subject}: {count} done, and a broker does not say how much is left");
+            return;
+        }
+        long before = _forecast.Samples.LastOrDefault().CopiedBytes;
+        _forecast = _forecast.After(copies, waitingBytes, Environment.TickCount64);
+        _copiedBytes += Math.Max(0, _forecast.Samples[^1].CopiedBytes - before);
+
+        string state = $"{HumanText.FormatSize(_forecast.BytesLeft)} left at {FormatRate(_forecast.BytesPerSecond)}{DescribeEnd()}";
+        _notice = $"{Subject}: {count} done, {state}";
+        if (_forecast.CannotFinish && !_hasWarned) _warn(DescribeObstacle());
+        _hasWarned |= _forecast.CannotFinish;
+        _bar.Show(_copiedBytes, _copiedBytes + _forecast.BytesLeft, $"{state}, {count}", showsRate: false);
+    }
+
+    public void Dispose() => _waiting.Dispose();
+
+    private static string FormatRate(double bytesPerSecond) => $"{HumanText.FormatSize(bytesPerSecond)}/s";
+
+    private string DescribeEnd()
+    {
+        if (_forecast.CannotFinish) return ", too slow to finish";
+        return _forecast.SecondsLeft is { } seconds ? $", about {HumanText.FormatDuration(TimeSpan.FromSeconds(seconds))}" : "";
+    }
+
+    private string DescribeObstacle() =>
+        $"The moves cannot finish at this rate: they copy {FormatRate(_forecast.BytesPerSecond)}, "
+        + $"and their partitions grow by {FormatRate(_forecast.GrowthPerSecond)}.\n"
+        + "If they are throttled, run the command again with a higher --throttle. "
+        + "Otherwise look for a full disk or link: sluice cluster health";
+}

@@ -1,0 +1,63 @@
+using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
+using Sluice.Metadata.Balancing;
+
+namespace Sluice.Cli.Engines.Balancing;
+
+/// <summary>Carries out the moves between log directories. Each broker gets all of its moves at once, and works through them.</summary>
+internal sealed class DirectoryBalancer(BalancedCluster cluster)
+{
+    private const int PollMs = 250;
+
+    /// <summary>A move that is refused gets a warning, and <see cref="WaitAsync"/> fails for it.</summary>
+    public Task StartAsync(DirectoryMove[] moves) => SendAsync(moves, static move => move.To, "was not moved");
+
+    /// <summary>Returns the moves that are cancelled. A broker takes a move to the present directory for that.</summary>
+    public Task<DirectoryMove[]> CancelAsync(DirectoryMove[] moves) => SendAsync(moves, static move => move.From, "is still being moved");
+
+    /// <exception cref="CommandFailedException">A move has not reached its directory, or the user has stopped the wait.</exception>
+    public async Task WaitAsync(DirectoryMove[] moves, ProgressBar bar, CancellationToken stop)
+    {
+        var reader = new CopyReader(cluster.Admin);
+        using var display = new CopyDisplay(bar, cluster.Warn);
+        List<string> failed = [];
+        try
+        {
+            for (DirectoryMove[] open = moves; open.Length > 0; await Task.Delay(PollMs, stop))
+            {
+                (CopyReading[]? copies, MoveState[] states) = await reader.ReadAsync([], open, stop);
+                failed.AddRange(open.Where((_, index) => states[index] == MoveState.Superseded)
+                    .Select(static move => $"{move.Partition} on broker {move.Broker} is not in {move.To}"));
+                open = [.. open.Where((_, index) => states[index] is MoveState.Copying or MoveState.Waiting)];
+                display.Show(copies, waitingBytes: 0, $"{moves.Length - open.Length} of {moves.Length} moves between disks");
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            throw new CommandFailedException(
+                "Stopped. The moves between disks continue.\n"
+                + $"to cancel    sluice cluster balance --cancel --bootstrap-server {cluster.Address}");
+        }
+        if (failed.Count == 0) return;
+        throw new CommandFailedException(
+            $"Moves between disks were cancelled or have failed:\n{Sentences.List(failed)}.\n"
+            + "The broker's log says why. Run the same command again for a new plan.");
+    }
+
+    private async Task<DirectoryMove[]> SendAsync(DirectoryMove[] moves, Func<DirectoryMove, string> pathOf, string ifRefused)
+    {
+        List<DirectoryMove> accepted = [];
+        foreach (IGrouping<int, DirectoryMove> broker in moves.GroupBy(static move => move.Broker))
+        {
+            Dictionary<TopicPartition, string> paths = broker.ToDictionary(static move => move.Partition, pathOf);
+            foreach ((TopicPartition partition, Error? error) in await cluster.Admin.AlterReplicaLogDirectoriesAsync(broker.Key, paths))
+            {
+                if (error is null) continue;
+                cluster.Warn($"{partition} on broker {broker.Key} {ifRefused}. {error.Reason}");
+                paths.Remove(partition);
+            }
+            accepted.AddRange(broker.Where(move => paths.ContainsKey(move.Partition)));
+        }
+        return [.. accepted];
+    }
+}
