@@ -91,7 +91,7 @@ public record ClusterLoad(PlannedBroker[] Brokers, PlannedPartition[] Partitions
         BrokerChange[] active = [.. Compare(plan.Moves).Where(static change => change.Broker.Role == PlannedBrokerRole.Active)];
         double mean = active.Sum(static change => (double)change.After.LeaderBytesPerSecond) / Math.Max(1, active.Length);
         foreach (BrokerChange hot in active.Where(change => LeaderTraffic.IsHot(change.After.LeaderBytesPerSecond, mean)))
-            yield return $"Broker {hot.Broker.Id} keeps more than its share of the traffic. Its busy topics need more partitions or replicas.";
+            yield return $"Broker {hot.Broker.Id} keeps more than its share of the traffic. Busy topics need more partitions or replicas.";
     }
 
     private static PlannedBroker ToPlanned(BrokerDescription broker, IEnumerable<LogDirectoryDescription> directories)

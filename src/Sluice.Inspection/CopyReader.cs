@@ -31,18 +31,20 @@ internal sealed class CopyReader(IAdminClient admin)
 
     /// <summary>Looks at moves that have started.</summary>
     /// <returns>
-    /// The copies, or null if a broker that has one does not say its size; and the state of each directory move, in their order. Such a move
+    /// The copies, or null if a broker that has one does not say its size; and the state of each directory move, in order. Such a move
     /// is <see cref="MoveState.Waiting"/> while its broker does not respond.
     /// </returns>
     public async Task<(CopyReading[]? Copies, MoveState[] States)> ReadAsync(
         IReadOnlyList<ReplicaMove> moves, IReadOnlyList<DirectoryMove> directoryMoves, CancellationToken stop)
     {
+        IEnumerable<int> holders = moves.SelectMany(static move => move.From.Replicas.Concat(move.Added));
         Dictionary<int, PlannedDirectory[]> brokers = await DescribeAsync(
-            [.. moves.SelectMany(static move => move.From.Replicas.Concat(move.Added)), .. directoryMoves.Select(static move => move.Broker)],
+            [.. holders, .. directoryMoves.Select(static move => move.Broker)],
             [.. moves.Select(static move => move.Partition), .. directoryMoves.Select(static move => move.Partition)], stop);
         MoveState[] states =
             [.. directoryMoves.Select(move => brokers.TryGetValue(move.Broker, out var found) ? move.Judge(found) : MoveState.Waiting)];
-        if (states.Contains(MoveState.Waiting) || !moves.SelectMany(static move => move.Added).All(brokers.ContainsKey)) return (null, states);
+        if (states.Contains(MoveState.Waiting) || !moves.SelectMany(static move => move.Added).All(brokers.ContainsKey))
+            return (null, states);
 
         List<CopyReading> copies = [];
         foreach (ReplicaMove move in moves)
@@ -68,7 +70,8 @@ internal sealed class CopyReader(IAdminClient admin)
         .Where(replica => replica.IsFuture == isFuture).DistinctBy(static replica => replica.Partition)
         .ToDictionary(static replica => replica.Partition, static replica => replica.SizeBytes);
 
-    private async Task<Dictionary<int, PlannedDirectory[]>> DescribeAsync(int[] brokers, TopicPartition[] partitions, CancellationToken stop)
+    private async Task<Dictionary<int, PlannedDirectory[]>> DescribeAsync(
+        int[] brokers, TopicPartition[] partitions, CancellationToken stop)
     {
         if (brokers.Length == 0) return [];
         if (_reader is null || Environment.TickCount64 >= _renewAtMs)

@@ -3,7 +3,7 @@ using Sluice.Metadata.Balancing;
 
 namespace Sluice.Inspection;
 
-/// <summary>How full a log directory is before and after a plan. Replicas from other brokers are not counted: their broker places them.</summary>
+/// <summary>How full a log directory is before and after a plan. New replicas are not counted, as the broker places them.</summary>
 internal sealed record DiskChange(int Broker, string Path, int PercentBefore, int PercentAfter)
 {
     /// <summary>Returns the directories of the brokers that have several.</summary>

@@ -35,6 +35,21 @@ public sealed class BrokersTests
     }
 
     [Fact]
+    public async Task A_move_to_a_directory_that_the_broker_lacks_is_refused_and_counts_as_failed()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders"));
+        int broker = console.Cluster.Brokers[0].Id;
+        var directoryMoves = new[] { new { broker, topic = "orders", partition = 0, from = "/a", to = "/b" } };
+
+        JsonNode page = (await console.TryAsync("POST", "balance/copies", new { directoryMoves, waitingBytes = 7 })).Body;
+
+        Assert.Equal((7, 1), ((int)page["forecast"]!["bytesLeft"]!, page["failed"]!.AsArray().Count));
+        Assert.Equal(200, (await console.TryAsync("POST", "balance/copies", new { directoryMoves, forecast = page["forecast"] })).Status);
+        Assert.InRange((await console.TryAsync("POST", "balance/directories", directoryMoves)).Status, 400, 499);
+        Assert.Equal(400, (await console.TryAsync("POST", "balance/directories", new object?[] { null })).Status);
+    }
+
+    [Fact]
     public async Task The_server_judges_the_moves_of_a_tab_and_starts_none()
     {
         await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders"));

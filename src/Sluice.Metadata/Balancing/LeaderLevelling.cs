@@ -56,7 +56,7 @@ internal sealed class LeaderLevelling
         for (int partition = 0; partition < _leaders.Length; partition++) _layout.Prefer(partition, _leaders[partition]);
     }
 
-    /// <summary>Lets hot brokers give leaders away, the busiest first. Returns true if any has. <see cref="Run"/> must follow then.</summary>
+    /// <summary>Lets hot brokers give leaders away, the busiest first. Returns true if any has. <see cref="Run"/> must follow.</summary>
     public bool TrySpreadTraffic()
     {
         bool hasChanged = false;

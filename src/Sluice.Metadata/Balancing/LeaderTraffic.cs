@@ -1,7 +1,7 @@
 namespace Sluice.Metadata.Balancing;
 
 /// <summary>
-/// The traffic of each broker's leaders while a plan is made, and the rules for it. Traffic always wavers, so the limits lie apart: a broker
+/// The traffic of each broker's leaders while a plan is made, and the rules for it. Traffic wavers, so the limits lie apart: a broker
 /// is hot 25 % above the mean, then gives leaders away down to 5 %, and gets leaders for other reasons only up to 10 %.
 /// </summary>
 internal sealed class LeaderTraffic

@@ -27,7 +27,8 @@ internal sealed class DirectoryOrders
             .. from move in moves
                let topic = topics.Find(move.Partition.Topic)
                where topic is not null
-               select new BrokerHeartbeatResponseLogDirMove { TopicId = topic.Id, PartitionIndex = move.Partition.Partition, Path = move.To },
+               let index = move.Partition.Partition
+               select new BrokerHeartbeatResponseLogDirMove { TopicId = topic.Id, PartitionIndex = index, Path = move.To },
         ];
     }
 

@@ -52,8 +52,8 @@ internal sealed record LoadReport(Instant At, PlannedDisk Disk, IReadOnlyList<Br
         }
         return
         [
-            .. Directories.Select((directory, index) =>
-                new PlannedDirectory(directory.Path, DiskOf(directory), replicas[index], directory.IsCordoned) { Futures = futures[index] }),
+            .. Directories.Select((directory, i) =>
+                new PlannedDirectory(directory.Path, DiskOf(directory), replicas[i], directory.IsCordoned) { Futures = futures[i] }),
         ];
     }
 

@@ -54,7 +54,11 @@ internal sealed class TrafficMeter(PublishedView view)
         foreach (HostedTopic topic in view.Current.Topics.Topics)
         {
             for (int i = 0; i < topic.PartitionCount; i++)
-                if (topic[i] is { } partition && CountRecentBytes(partition) is > 0 and var bytes) rates[partition] = bytes * 1000 / windowMs;
+            {
+                if (topic[i] is not { } partition) continue;
+                long bytes = CountRecentBytes(partition);
+                if (bytes > 0) rates[partition] = bytes * 1000 / windowMs;
+            }
         }
         foreach (Partition partition in _histories.Keys)
             if (partition.IsRetired) _histories.Remove(partition);

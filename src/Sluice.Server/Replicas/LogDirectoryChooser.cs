@@ -38,7 +38,8 @@ internal sealed class LogDirectoryChooser(
         if (isAssigned) return directories.FirstOrDefault(directory => directory.Id == assigned && !directory.IsOffline);
         return directories.Where(static directory => !directory.IsOffline)
             .MinBy(directory => (
-                CordonedDirectories.Contains(settings.Layers, directory), directory.IsBelowReserve, IsTight(directory), CountIn(directory)));
+                CordonedDirectories.Contains(settings.Layers, directory), directory.IsBelowReserve, IsTight(directory),
+                CountIn(directory)));
     }
 
     /// <summary>True if this replica can't become the leader before it has copied the records of others.</summary>

@@ -14,7 +14,7 @@ public sealed record ReplicaDescription(TopicPartition Partition, long SizeBytes
     public long? TieredBytes { get; init; } = 0;
 
     /// <summary>
-    /// What clients wrote to this replica and read from it while it was the leader, as a mean over the last minute. The sum over all replicas
+    /// What clients wrote to this replica and read from it while it led, as a mean over the last minute. The sum over all replicas
     /// is the partition's traffic. It is null if the broker doesn't tell it, like Apache Kafka.
     /// </summary>
     public long? LeaderBytesPerSecond { get; init; }

@@ -15,6 +15,9 @@ public sealed class BalanceDecisionsTests
     private readonly Dictionary<int, long> _otherFiles = [];
     private readonly HashSet<string> _said = [];
     private Func<int, long> _bytesOf = static _ => GiB;
+    private readonly List<BrokerHeartbeatResponseLogDirMove> _directoryMoves = [];
+    private List<BrokerHeartbeatRequestLogDir>? _directoriesOfFirst;
+    private int[] _busy = [];
     private int[] _silentVoters = [];
     private int _mute;
     private bool _areCopiesStalled;
@@ -231,6 +234,40 @@ public sealed class BalanceDecisionsTests
         Assert.Equal((before, 0), (Replicas(4), Replicas(5)));
     }
 
+    [Fact]
+    public void Busy_leaders_are_spread_once_without_a_copy_but_not_for_a_burst()
+    {
+        int[] ofFirst = [.. Enumerable.Range(0, 20).Where(index => Topic.Partitions[index].Leader == 1)];
+        _busy = ofFirst;
+        Pass(minutes: 4);
+        _busy = [];
+        Pass(minutes: 10);
+        Assert.Empty(_harness.Log);
+
+        _busy = ofFirst;
+        Pass(minutes: 7);
+        Assert.Equal((4, 0), (ofFirst.Select(index => Topic.Partitions[index].Leader).Distinct().Count(), Copies));
+
+        _harness.Log.Clear();
+        Pass(minutes: 40);
+        Assert.Empty(_harness.Log);
+        Assert.Empty(_harness.Controller.Topics.ElectPreferredLeaders());
+    }
+
+    [Fact]
+    public void A_broker_with_one_full_disk_is_told_to_use_its_other_disk_and_again_only_after_a_pause()
+    {
+        _directoriesOfFirst =
+        [
+            new() { Path = "/a", TotalBytes = 20 * GiB, UsableBytes = 3 * GiB },
+            new() { Path = "/b", TotalBytes = 80 * GiB, UsableBytes = 80 * GiB },
+        ];
+        Pass(minutes: 5);
+        Assert.Equal(["/b", "/b"], _directoryMoves.Select(static move => move.Path));
+        Pass(minutes: 4);
+        Assert.Equal((4, 0), (_directoryMoves.Count, Copies));
+    }
+
     private void AssertSaid(string text) => Assert.Contains(_said, line => line.Contains(text, StringComparison.Ordinal));
 
     private int Replicas(int broker) => Topic.Partitions.Count(partition => partition.Replicas.Contains(broker));
@@ -279,7 +316,11 @@ public sealed class BalanceDecisionsTests
         [
             .. from one in Topic.Partitions.Index()
                where one.Item.Replicas.Contains(id)
-               select new BrokerHeartbeatRequestReplicaSize { TopicId = Topic.Id, PartitionIndex = one.Index, Bytes = _bytesOf(one.Index) },
+               select new BrokerHeartbeatRequestReplicaSize
+               {
+                   TopicId = Topic.Id, PartitionIndex = one.Index, Bytes = _bytesOf(one.Index), LogDir = 0,
+                   BytesPerSecond = one.Item.Leader == id && _busy.Contains(one.Index) ? 1_000_000 : 0,
+               },
         ];
         var request = new BrokerHeartbeatRequest
         {
@@ -287,10 +328,13 @@ public sealed class BalanceDecisionsTests
             BrokerEpoch = _harness.Image.Cluster.Broker(id)!.Epoch,
             CurrentMetadataOffset = _harness.NextOffset,
             ReplicaSizes = id == _mute ? null : sizes,
+            LogDirs = id == 1 ? _directoriesOfFirst : null,
             TotalBytes = 100 * GiB,
             UsableBytes = (100 * GiB) - _otherFiles.GetValueOrDefault(id) - sizes.Sum(static size => size.Bytes),
         };
-        _harness.Do(_harness.Controller.Brokers.Heartbeat(request, _harness.NextOffset, _harness.Now));
+        var result = _harness.Controller.Brokers.Heartbeat(request, _harness.NextOffset, _harness.Now);
+        _harness.Do(result);
+        _directoryMoves.AddRange(result.Response.LogDirMoves ?? []);
     }
 
     private void CatchUp(int index, PartitionImage partition)

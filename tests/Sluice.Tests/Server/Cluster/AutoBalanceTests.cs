@@ -60,6 +60,20 @@ public sealed class AutoBalanceTests
         Assert.Equal(Partitions, Image.Topics.CountReplicas(2));
     }
 
+    [Fact]
+    public void Leaders_that_get_all_the_writes_are_spread()
+    {
+        Connect(4).AlterBrokers((Enable, "true"), (Balanced, "1,2,3,4"));
+        int[] busy = [.. Enumerable.Range(0, Partitions).GroupBy(LeaderOf).First(static led => led.Count() == 3)];
+
+        for (int i = 0; i < 30; i++) Assert.Equal(0, ConnectToLeader(busy[i % 3]).Produce("t", busy[i % 3], Batches.Of(Value)).ErrorCode);
+
+        Assert.True(_cluster.RunUntil(() => busy.DistinctBy(LeaderOf).Count() == 3), string.Join('\n', _cluster.Log.Lines));
+        Assert.Equal(0, Image.Topics.CountReplicas(4));
+
+        int LeaderOf(int partition) => Image.Topics.Partition("t", partition)!.Leader;
+    }
+
     private void WaitUntilBalanced(int[] brokers)
     {
         string expected = string.Join(',', brokers);

@@ -112,6 +112,28 @@ public sealed class ReplicationThrottleTests
         Assert.Single(State(Topic).Isr);
     }
 
+    [Theory]
+    [InlineData("true", 1)]
+    [InlineData("false", 0)]
+    [TakesEffect("sluice.balance.pacing.enable")]
+    public void A_paced_move_has_its_own_fetch_session_until_it_has_caught_up(string isPaced, int moreSessions)
+    {
+        (int leader, int added) = CreateFilledTopic(Topic);
+        SteppedClient client = Member(leader).Connect();
+        client.CreateTopic("other", partitions: 3, replicas: 3);
+        client.AlterBrokers(("sluice.balance.pacing.enable", isPaced));
+        _cluster.RunUntil(static () => false, maxMs: 2_000);
+        long before = Read(leader).FetchSessions.Sessions;
+
+        AddReplica(Topic, leader, added);
+
+        Assert.True(_cluster.RunUntil(() => Replica(Topic, added) is { Log.LogEndOffset: >= BatchCount / 2 }));
+        Assert.Equal(before + moreSessions, Read(leader).FetchSessions.Sessions);
+        Assert.True(_cluster.RunUntil(() => State(Topic).Isr.Length == 2));
+        Assert.Equal(0, client.Produce(Topic, 0, Batches.Of("a")).ErrorCode);
+        Assert.Equal(before, Read(leader).FetchSessions.Sessions);
+    }
+
     /// <summary>Creates a topic with one replica and a megabyte of records. Returns its leader, and a broker without a replica.</summary>
     private (int Leader, int Other) CreateFilledTopic(string topic)
     {

@@ -1,8 +1,9 @@
 import { useState } from "react";
 import { cli, format, useApi } from "../lib";
 import { Badge, Button, Empty, FormDialog, Link, Loaded, Notice, Page, Section, Table, type Column } from "../ui";
-import { balancing, carryOut, maxAtOnce } from "./balancing";
-import type { LoadChange, Move, Plan } from "./types";
+import { balancing, carryOut, maxAtOnce, sumBytes } from "./balancing";
+import { Copies } from "./Copies";
+import type { DirectoryMove, DiskChange, LoadChange, Move, Plan } from "./types";
 
 const percent = (value: number | null) => (value === null ? "–" : `${value} %`);
 
@@ -21,6 +22,26 @@ const brokerColumns: Column<LoadChange>[] = [
   { title: "Disk in use", cell: row => `${percent(row.diskPercentBefore)} → ${percent(row.diskPercentAfter)}`, numeric: true },
 ];
 
+const trafficColumn: Column<LoadChange> = {
+  title: "Traffic of its leaders",
+  cell: row => `${format.bytes(row.before.leaderBytesPerSecond)}/s → ${format.bytes(row.after.leaderBytesPerSecond)}/s`,
+  numeric: true,
+};
+
+const diskColumns: Column<DiskChange>[] = [
+  { title: "Log directory", cell: row => row.path },
+  { title: "Broker", cell: row => row.broker, numeric: true },
+  { title: "Disk in use", cell: row => `${percent(row.percentBefore)} → ${percent(row.percentAfter)}`, numeric: true },
+];
+
+const directoryMoveColumns: Column<DirectoryMove>[] = [
+  { title: "Topic", cell: row => <Link to={`/topics/${row.topic}`}>{row.topic}</Link> },
+  { title: "Partition", cell: row => row.partition, numeric: true },
+  { title: "Broker", cell: row => row.broker, numeric: true },
+  { title: "Log directory", cell: row => `${row.from} → ${row.to}` },
+  { title: "To copy", cell: row => format.bytes(row.bytes), numeric: true },
+];
+
 const moveColumns: Column<Move>[] = [
   { title: "Topic", cell: row => <Link to={`/topics/${row.topic}`}>{row.topic}</Link>, value: row => row.topic },
   { title: "Partition", cell: row => row.partition, numeric: true },
@@ -28,8 +49,9 @@ const moveColumns: Column<Move>[] = [
   { title: "To copy", cell: row => format.bytes(row.bytes), value: row => row.bytes, numeric: true },
 ];
 
-const describe = (moves: Move[]) =>
-  `${format.plural(moves.length, "partition")}, with ${format.bytes(moves.reduce((sum, move) => sum + move.bytes, 0))} to copy`;
+const allMoves = (plan: Plan) => [...plan.moves, ...plan.directoryMoves];
+
+const describe = (plan: Plan) => `${format.plural(allMoves(plan).length, "move")}, with ${format.bytes(sumBytes(allMoves(plan)))} to copy`;
 
 export function BalancePage() {
   const { run, error } = balancing.use();
@@ -40,10 +62,11 @@ export function BalancePage() {
         <Section title="Moving" actions={<Button onClick={run.stop}>Begin no more moves</Button>}>
           <Notice>
             <span role="status">
-              {format.count(run.done)} of {format.plural(run.plan.moves.length, "partition")} done.
+              {format.count(run.done)} of {format.plural(allMoves(run.plan).length, "move")} done.
             </span>{" "}
             Keep this tab open. Otherwise only the moves that have begun are finished.
           </Notice>
+          <Copies directoryMoves={run.plan.directoryMoves} waitingBytes={run.waitingBytes} />
           {run.waits.map(wait => (
             <Notice key={wait} tone="warn">
               {wait}
@@ -59,7 +82,13 @@ export function BalancePage() {
 }
 
 function Brokers({ plan }: { plan: Plan }) {
-  return <Table caption="Before and after" columns={brokerColumns} rows={plan.brokers} rowKey={row => row.id} />;
+  const columns = plan.brokers.some(row => row.before.leaderBytesPerSecond > 0) ? [...brokerColumns, trafficColumn] : brokerColumns;
+  return (
+    <>
+      <Table caption="Before and after" columns={columns} rows={plan.brokers} rowKey={row => row.id} />
+      {plan.disks.length > 0 && <Table caption="Disks" columns={diskColumns} rows={plan.disks} rowKey={row => row.broker + row.path} />}
+    </>
+  );
 }
 
 function NewPlan() {
@@ -74,10 +103,13 @@ function NewPlan() {
               The plan is made for the result of <Link to="/quorum">{format.plural(plan.underWay, "move")} under way</Link>.
             </Notice>
           )}
+          {plan.underWay + plan.directoryMovesUnderWay.length > 0 && (
+            <Copies directoryMoves={plan.directoryMovesUnderWay} waitingBytes={0} />
+          )}
           <Section title="Before and after">
             <Brokers plan={plan} />
           </Section>
-          {plan.moves.length > 0 ? <Moves plan={plan} /> : <Empty title="Nothing needs to move" />}
+          {allMoves(plan).length > 0 ? <Moves plan={plan} /> : <Empty title="Nothing needs to move" />}
         </>
       )}
     </Loaded>
@@ -92,8 +124,19 @@ function Moves({ plan }: { plan: Plan }) {
     </Button>
   );
   return (
-    <Section title={describe(plan.moves)} actions={start}>
-      <Table caption="Moves" columns={moveColumns} rows={plan.moves} rowKey={row => `${row.topic}-${row.partition}`} pageSize={25} />
+    <Section title={describe(plan)} actions={start}>
+      {plan.moves.length > 0 && (
+        <Table caption="Moves" columns={moveColumns} rows={plan.moves} rowKey={row => `${row.topic}-${row.partition}`} pageSize={25} />
+      )}
+      {plan.directoryMoves.length > 0 && (
+        <Table
+          caption="Moves between disks"
+          columns={directoryMoveColumns}
+          rows={plan.directoryMoves}
+          rowKey={row => `${row.broker} ${row.topic}-${row.partition}`}
+          pageSize={25}
+        />
+      )}
       {asks && (
         <FormDialog
           title="Start the moves?"
@@ -103,7 +146,7 @@ function Moves({ plan }: { plan: Plan }) {
           onClose={() => setAsks(false)}
         >
           <p>
-            This changes {describe(plan.moves)}. At most {maxAtOnce} move at once, as fast as they can. To limit the rate, use the command
+            This starts {describe(plan)}. At most {maxAtOnce} partitions change brokers at once. To limit the rate, use the command
             with <code>--throttle</code>.
           </p>
         </FormDialog>

@@ -39,6 +39,7 @@ export interface Load {
   replicas: number;
   leaders: number;
   bytes: number;
+  leaderBytesPerSecond: number;
 }
 
 export interface LoadChange {
@@ -63,6 +64,9 @@ export interface Plan {
   moves: Move[];
   underWay: number;
   warnings: string[];
+  disks: DiskChange[];
+  directoryMoves: DirectoryMove[];
+  directoryMovesUnderWay: DirectoryMove[];
 }
 
 /** A move that has not ended. It goes back to the console's server as it came, with all that the server has added. */
@@ -78,4 +82,35 @@ export interface Progress {
   superseded: Move[];
   isOverruled: boolean;
   waits: string[];
+}
+
+export interface DiskChange {
+  broker: number;
+  path: string;
+  percentBefore: number;
+  percentAfter: number;
+}
+
+export interface DirectoryMove {
+  broker: number;
+  topic: string;
+  partition: number;
+  from: string;
+  to: string;
+  bytes: number;
+}
+
+/** It goes back to the console's server as it came, because it also holds the history. */
+export interface Forecast {
+  bytesLeft: number;
+  bytesPerSecond: number;
+  growthPerSecond: number;
+  secondsLeft: number | null;
+  cannotFinish: boolean;
+}
+
+export interface CopyProgress {
+  forecast: Forecast | null;
+  open: DirectoryMove[];
+  failed: DirectoryMove[];
 }
