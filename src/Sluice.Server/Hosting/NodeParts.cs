@@ -47,6 +47,7 @@ internal sealed class NodeParts
         Cleaner = NodeBackground.CreateCleaner(seams, events, this);
         Mover = NodeBackground.CreateMover(seams, events, this);
         Traffic = new TrafficMeter(View);
+        Balance = new BalanceAgent(View, Housekeeping.Spaces, Traffic, Mover);
         Scrubber = new Scrubber(seams, View, directories.Data, events.OnLaneFailed);
         Groups = NodeCoordinators.CreateGroups(settings, seams, View, RequestFlush, events.OnLaneFailed);
         Partitions = NodeReplicas.CreateServices(settings, seams, this);
@@ -113,6 +114,8 @@ internal sealed class NodeParts
     public ReplicaMover Mover { get; }
 
     public TrafficMeter Traffic { get; }
+
+    public BalanceAgent Balance { get; }
 
     public Scrubber Scrubber { get; }
 

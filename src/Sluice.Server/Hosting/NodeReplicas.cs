@@ -1,5 +1,4 @@
 using Sluice.Metadata.Images;
-using Sluice.Server.Balancing;
 using Sluice.Server.Network.Quotas;
 using Sluice.Server.Quorum.Registration;
 using Sluice.Server.Replicas;
@@ -67,7 +66,8 @@ internal static class NodeReplicas
         {
             LogEnds = parts.Replicas.Leaderless,
             AddKeptReplicas = parts.Replicas.KeptReport.AddTo,
-            Balance = new BalanceAgent(parts.View, parts.Housekeeping.Spaces, parts.Traffic, parts.Mover),
+            AddLoad = parts.Balance.AddLoad,
+            MoveReplicas = parts.Balance.Move,
         };
 
     /// <summary>Creates the part that makes the replicas follow the metadata.</summary>

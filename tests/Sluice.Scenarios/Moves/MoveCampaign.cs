@@ -87,6 +87,8 @@ internal static class MoveCampaign
             Console.WriteLine(
                 $"{name,-16} {Stopwatch.GetElapsedTime(start).TotalSeconds,5:F1} s   p50 {Percentile(latencies, 50),4:F0} ms   "
                 + $"p90 {Percentile(latencies, 90),4:F0} ms   p99 {Percentile(latencies, 99),4:F0} ms   max {latencies.Max(),4:F0} ms");
+            IEnumerable<int> worst = latencies.Chunk(numbers["--kilobytes"]).Select(static second => (int)second.Max());
+            Console.WriteLine($"    slowest of each second: {string.Join(' ', worst)}");
             return latencies;
         }
     }

@@ -58,7 +58,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar bar, 
 
     private async Task CarryOutAsync(bool isThrottled)
     {
-        using var display = new CopyDisplay(bar, cluster.Warn);
+        var display = new CopyDisplay(bar, cluster.Warn);
         try
         {
             while (_copying.Count + _waiting.Count > 0)

@@ -3,24 +3,14 @@ using Sluice.Metadata.Balancing;
 
 namespace Sluice.Cli.Engines.Balancing;
 
-/// <summary>Shows a <see cref="MoveForecast"/>: in the progress bar, and without a terminal in the notices of the wait.</summary>
-internal sealed class CopyDisplay : IDisposable
+/// <summary>Shows a <see cref="MoveForecast"/>: in the progress bar, and without a terminal in lines of text.</summary>
+internal sealed class CopyDisplay(ProgressBar bar, Action<string> warn)
 {
-    private const string Subject = "the replicas to be copied";
+    private const string Subject = "Waiting for the replicas to be copied";
 
-    private readonly ProgressBar _bar;
-    private readonly Action<string> _warn;
-    private readonly IDisposable _waiting;
     private MoveForecast _forecast = MoveForecast.None;
-    private volatile string _notice = Subject;
     private long _copiedBytes;
     private bool _hasWarned;
-
-    public CopyDisplay(ProgressBar bar, Action<string> warn)
-    {
-        (_bar, _warn) = (bar, warn);
-        _waiting = bar.WaitFor(() => _notice);
-    }
 
     /// <param name="copies">The copies, or null if their sizes are unknown.</param>
     /// <param name="waitingBytes">The size of the moves that have not started.</param>
@@ -29,7 +19,8 @@ internal sealed class CopyDisplay : IDisposable
     {
         if (copies is null)
         {
-            (_forecast, _notice) = (MoveForecast.None, $"{Subject}: {count} done, and a broker does not say how much is left");
+            _forecast = MoveForecast.None;
+            bar.Log($"{Subject}: {count} done, and a broker does not say how much is left.");
             return;
         }
         long before = _forecast.Samples.LastOrDefault().CopiedBytes;
@@ -37,13 +28,11 @@ internal sealed class CopyDisplay : IDisposable
         _copiedBytes += Math.Max(0, _forecast.Samples[^1].CopiedBytes - before);
 
         string state = $"{HumanText.FormatSize(_forecast.BytesLeft)} left at {FormatRate(_forecast.BytesPerSecond)}{DescribeEnd()}";
-        _notice = $"{Subject}: {count} done, {state}";
-        if (_forecast.CannotFinish && !_hasWarned) _warn(DescribeObstacle());
+        if (copies.Length > 0 || waitingBytes > 0) bar.Log($"{Subject}: {count} done, {state}.");
+        if (_forecast.CannotFinish && !_hasWarned) warn(DescribeObstacle());
         _hasWarned |= _forecast.CannotFinish;
-        _bar.Show(_copiedBytes, _copiedBytes + _forecast.BytesLeft, $"{state}, {count}", showsRate: false);
+        bar.Show(_copiedBytes, _copiedBytes + _forecast.BytesLeft, $"{state}, {count}", showsRate: false);
     }
-
-    public void Dispose() => _waiting.Dispose();
 
     private static string FormatRate(double bytesPerSecond) => $"{HumanText.FormatSize(bytesPerSecond)}/s";
 

@@ -19,7 +19,7 @@ internal sealed class DirectoryBalancer(BalancedCluster cluster)
     public async Task WaitAsync(DirectoryMove[] moves, ProgressBar bar, CancellationToken stop)
     {
         var reader = new CopyReader(cluster.Admin);
-        using var display = new CopyDisplay(bar, cluster.Warn);
+        var display = new CopyDisplay(bar, cluster.Warn);
         List<string> failed = [];
         try
         {

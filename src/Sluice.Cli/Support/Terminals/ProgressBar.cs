@@ -51,8 +51,16 @@ internal sealed class ProgressBar(Terminal terminal, Func<double, string> format
         _length = terminal.Waits.BarLength = 0;
     }
 
-    /// <summary>Begins a wait whose notices stand in for the bar where there is no terminal.</summary>
-    public IDisposable WaitFor(Func<string> what) => terminal.Waits.For(what);
+    /// <summary>Stands in for the bar without a terminal: writes the state three seconds after the first call, then every ten.</summary>
+    public void Log(string state)
+    {
+        if (terminal.IsErrorInteractive) return;
+        terminal.Waits.Restart();
+        TimeSpan elapsed = _time.GetElapsedTime(_firstLog ??= _time.GetTimestamp());
+        if (elapsed < _logAfter) return;
+        _logAfter = elapsed + TimeSpan.FromSeconds(10);
+        Output.TryWrite(terminal.Error, state);
+    }
 
     public void Dispose() => Clear();
 

@@ -10,7 +10,6 @@ using Sluice.Metadata.Records;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
-using Sluice.Server.Balancing;
 using Sluice.Server.Network.Authorization;
 using Sluice.Server.Quorum.Controllers;
 using Sluice.Server.Runtime;
@@ -95,7 +94,10 @@ internal sealed class BrokerLifecycle
     public required ILogEnds LogEnds { get; init; }
 
     /// <summary>Adds the sizes of disks and replicas to a heartbeat. Only a controller that balances the cluster asks for them.</summary>
-    public required BalanceAgent Balance { get; init; }
+    public required Action<BrokerHeartbeatRequest> AddLoad { get; init; }
+
+    /// <summary>Begins the moves between log directories that such a controller asks for.</summary>
+    public required Action<List<BrokerHeartbeatResponseLogDirMove>> MoveReplicas { get; init; }
 
     /// <summary>Adds the logs of deleted topics to a heartbeat, unless the version that the controller has is the latest.</summary>
     public required Action<BrokerHeartbeatRequest, long> AddKeptReplicas { get; init; }
@@ -318,7 +320,7 @@ internal sealed class BrokerLifecycle
         protected override BrokerHeartbeatRequest Create()
         {
             BrokerHeartbeatRequest request = DescribeState(owner.WantsFence);
-            if (owner._isLoadWanted) owner.Balance.AddLoad(request);
+            if (owner._isLoadWanted) owner.AddLoad(request);
             owner._isLoadWanted = false;
             owner.AddKeptReplicas(request, owner._keptVersion);
             return request;
@@ -351,7 +353,7 @@ internal sealed class BrokerLifecycle
             owner.HeardAt = lane.Now;
             owner._isLoadWanted = response.WantsLoad;
             owner._keptVersion = response.KeptReplicasVersion;
-            if (response.LogDirMoves is { } moves && !owner.IsStopping) owner.Balance.Move(moves);
+            if (response.LogDirMoves is { } moves && !owner.IsStopping) owner.MoveReplicas(moves);
             if (response.ErrorCode == (short)ErrorCode.StaleBrokerEpoch) owner.BrokerEpoch = -1;
             owner._isFenced = response.ErrorCode != 0 || response.IsFenced;
             if (response.ShouldShutDown && owner.IsStopping) owner.EndHeartbeats(lane);
