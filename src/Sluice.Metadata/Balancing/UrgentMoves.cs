@@ -102,7 +102,7 @@ internal sealed class UrgentMoves(Layout layout, double maxDiskShare)
     {
         PlannedBroker? demoted = layout.Brokers.Where(static broker => !broker.IsLeaving).Select(static broker => broker.Planned)
             .FirstOrDefault(broker => broker.Demotion != BrokerAvailability.Available && !partition.Replicas.Contains(broker.Id));
-        if (demoted is null) return "Add a broker first.";
+        if (demoted is null) return "Add a broker first, or lower the replication factor with 'sluice topic alter TOPIC --replicas N'.";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"Broker {demoted.Id} gets nothing while it is {demoted.Demotion.ToWord()}. {demoted.Demotion.Remedy(demoted.Id)}");

@@ -176,7 +176,7 @@ public sealed class BalanceDecisions
         Instant deletedAt = _movedAt.PlusMs(CalmMs).PlusMs(_controller.View.Layers.Long("log.segment.delete.delay.ms"));
         if (now < deletedAt) return [];
         long restMs = deletedAt.MsSince(_movedAt);
-        return [.. _loads.Keys.Where(id => _loads[id].HasFullDisk && _directories.HasRested(id, restMs, now)).Order()];
+        return [.. _loads.Keys.Where(id => _loads[id].HasFullDisk && _directories.HasRested(id, restMs, _loads[id].At)).Order()];
     }
 
     /// <summary>Without automatic elections, another preferred leader would not move any traffic.</summary>

@@ -12,6 +12,7 @@ internal static class MoveCampaign
     private const double MaxFactor = 2;
 
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(15);
+    private static readonly string[] Empty = ["cluster", "balance", "--yes", "--remove", "4"];
 
     public static async Task<int> RunAsync(string[] words)
     {
@@ -56,22 +57,24 @@ internal static class MoveCampaign
 
     private static async Task<double> MeasureAsync(ShapedCluster cluster, Dictionary<string, int> numbers)
     {
-        cluster.Start(1, 2, 3);
+        cluster.Start();
         await using var kafka = new KafkaClient(new ClientConfig { BootstrapServers = ShapedCluster.Bootstrap });
         await kafka.Admin.CreateTopicAsync(TimedProducer.Topic, TimedProducer.Partitions, replicationFactor: 3);
         await using var producer = new TimedProducer(kafka);
+
+        // A build that is not native compiles its code at the first use. So node 4 leads and follows once, and is emptied on free links.
         await producer.FillAsync(numbers["--megabytes"]);
-        cluster.Start(4);
+        await PlayAsync("warm-up", Task.Run(() => cluster.Run(Empty)));
         if (numbers["--mbit"] > 0) ShapedCluster.Limit(numbers["--mbit"]);
 
-        await PlayAsync("warm-up", Task.Delay(Quiet));
+        await PlayAsync("warm-up", Task.Delay(Quiet / 3));
         List<double> quiet = [.. await PlayAsync("no move", Task.Delay(Quiet))];
         List<double> moving = [];
         for (int round = 1; round <= numbers["--rounds"]; round++)
         {
             bool fills = round % 2 == 1;
-            if (fills && round > 1) cluster.Run("config", "unset", "--broker", "4", "cordoned.log.dirs");
-            string[] command = fills ? ["cluster", "balance", "--yes"] : ["cluster", "balance", "--yes", "--remove", "4"];
+            if (fills) await kafka.Admin.AlterConfigAsync(ConfigTarget.Broker(4), [ConfigChange.Reset("cordoned.log.dirs")]);
+            string[] command = fills ? ["cluster", "balance", "--yes"] : Empty;
             moving.AddRange(await PlayAsync(fills ? "filling node 4" : "emptying node 4", Task.Run(() => cluster.Run(command))));
             var directories = (await kafka.Admin.DescribeLogDirectoriesAsync([4]))[0].EnsureSuccess();
             if (fills && directories[0].Replicas.Count == 0) throw new InvalidOperationException("Nothing has moved to node 4.");

@@ -20,14 +20,11 @@ internal sealed class ShapedCluster(string program, string folder, IReadOnlyList
             SluiceProgram.Shell($"tc qdisc add dev node{id} {shape}; tc -n {NamespaceOf(id)} qdisc add dev eth0 {shape}");
     }
 
-    public void Start(params int[] ids)
+    public void Start()
     {
-        if (_nodes.Count == 0)
-        {
-            SluiceProgram.Shell(
-                $"ip link add name switch address 02:00:00:00:00:fe up type bridge; ip addr add {AddressOf(254)}/24 dev switch");
-        }
-        foreach (int id in ids) Launch(id);
+        SluiceProgram.Shell($"ip link add name switch address 02:00:00:00:00:fe up type bridge");
+        SluiceProgram.Shell($"ip addr add {AddressOf(254)}/24 dev switch");
+        for (int id = 1; id <= Count; id++) Launch(id);
         foreach (NodeProcess node in _nodes) node.WaitUntilReady();
     }
 
@@ -35,7 +32,8 @@ internal sealed class ShapedCluster(string program, string folder, IReadOnlyList
     public void Run(params string[] words)
     {
         Console.WriteLine($"$ sluice {string.Join(' ', words)}");
-        ProgramResult result = SluiceProgram.RunAs(program, ("XDG_CONFIG_HOME", folder), [.. words, "--bootstrap-server", Bootstrap]);
+        string[] cluster = ["--bootstrap-server", Bootstrap, "-X", "default.api.timeout.ms=120000"];
+        ProgramResult result = SluiceProgram.RunAs(program, ("XDG_CONFIG_HOME", folder), [.. words, .. cluster]);
         Console.Write(result.Out + result.Error);
         if (result.ExitCode != 0) throw new InvalidOperationException($"The command has exited with {result.ExitCode}.");
         foreach (NodeProcess node in _nodes) node.ThrowIfFailed();

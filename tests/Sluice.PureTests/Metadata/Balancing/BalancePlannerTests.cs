@@ -103,7 +103,8 @@ public sealed class BalancePlannerTests
         BalancePlan refused =
             BalancePlanner.Plan([.. Brokers(1, 2), new(3, Role: Leaving), new(4, Role: Fenced)], [Partition(7, 1, 1, 2, 3)]);
         Assert.Equal(
-            "Broker 3 cannot be emptied: topic-7 has 3 replicas, and no other broker is left for this one. Add a broker first.",
+            "Broker 3 cannot be emptied: topic-7 has 3 replicas, and no other broker is left for this one. "
+            + "Add a broker first, or lower the replication factor with 'sluice topic alter TOPIC --replicas N'.",
             refused.Obstacle);
     }
 
