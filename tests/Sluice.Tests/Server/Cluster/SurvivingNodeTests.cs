@@ -36,6 +36,28 @@ public sealed class SurvivingNodeTests
     private SteppedMember Survivor { get; }
 
     [Fact]
+    public void It_forwards_no_request_to_the_restored_controller()
+    {
+        _cluster.Scheduler.RunFor(5_000, int.MaxValue);
+        SteppedClient client = Survivor.Connect();
+        var request = new CreateTopicsRequest
+        {
+            TimeoutMs = 10_000, Topics = [new() { Name = "stray", NumPartitions = 1, ReplicationFactor = 1 }],
+        };
+
+        client.Send(ApiKey.CreateTopics, 7, request);
+
+        Assert.False(_cluster.RunUntil(IsCreated, maxMs: 10_000));
+        Assert.False(client.IsClosed, string.Join('\n', _cluster.Log.Lines));
+
+        bool IsCreated()
+        {
+            client.Pump();
+            return Restored.Metadata!.Image.Topics.Find("stray") is not null;
+        }
+    }
+
+    [Fact]
     public void The_log_names_it() => Assert.True(_cluster.RunUntil(
         () => _cluster.Log.Lines.Any(line => line.Contains($"the id {Survivor.Id} is refused", StringComparison.Ordinal))));
 
