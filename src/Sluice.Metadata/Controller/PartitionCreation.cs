@@ -92,10 +92,11 @@ internal static class PartitionCreation
                 $"Attempted to add {added} additional partition(s), but only {given.Count} assignment(s) were specified."));
 
         List<PartitionImage> partitions = [];
-        int replicationFactor = topic.Partitions[0].Replicas.Length;
+        PartitionImage first = topic.Partitions[0];
+        // During a move, the old and the new replicas are listed together. Kafka gives new partitions that many for good.
         ApiError error = request.Assignments is null
-            ? Place(view, before, added, replicationFactor, random, partitions)
-            : Assigned(view, before, replicationFactor, request.Assignments, partitions);
+            ? Place(view, before, added, first.Replicas.Length - first.RemovingReplicas.Length, random, partitions)
+            : Assigned(view, before, first.Replicas.Length, request.Assignments, partitions);
         if (error.IsFailure) return error;
         for (int i = 0; i < partitions.Count; i++)
             into.Add(PartitionRecords.Write(topic.Id, before + i, partitions[i], view.Image.Features));

@@ -28,6 +28,18 @@ public sealed class ReassignmentTests
     }
 
     [Fact]
+    public void A_partition_that_is_added_during_a_move_gets_no_extra_replica()
+    {
+        ControllerHarness harness = Harness();
+        Reassign(harness, [3, 2]);
+
+        harness.Do(harness.Controller.Topics.CreatePartitions(
+            new CreatePartitionsRequest { Topics = [new() { Name = "t", Count = 2, Assignments = null }] }, harness.Random));
+
+        Assert.Equal(2, harness.Image.Topics.Find("t")!.Partitions[1].Replicas.Length);
+    }
+
+    [Fact]
     public void A_cancelled_reassignment_restores_the_old_replicas()
     {
         ControllerHarness harness = Harness();
