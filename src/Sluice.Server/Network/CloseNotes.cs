@@ -9,6 +9,9 @@ internal sealed class CloseNotes(ClientConnection connection, FrameBuffer input)
     private RequestHead? _last;
     private bool _isExplained;
 
+    /// <summary>The request that has started last, or null.</summary>
+    public RequestHead? Last => _last;
+
     /// <summary>A request starts. If it may be the last, <paramref name="readsClientId"/> makes sure that its client id is known.</summary>
     public void OnRequest(ReadOnlySpan<byte> frame, bool readsClientId)
     {

@@ -27,20 +27,10 @@ internal sealed class UserDelete : FriendlyCommand
         IReadOnlyList<ScramCredential> stored = await client.Admin.ListScramCredentialsAsync(user);
         if (stored.Count == 0) throw UserCommands.NotFound(user);
         string effect = await DescribeEffectAsync(run, client.Admin);
+        if (run.Cluster!.FindUser() == user) run.Warn($"You are logged in as \"{user}\". Only another administrator can create it again.");
         if (run.IsDryRun) return run.Finish($"Would delete the user \"{user}\". {effect}");
         run.Confirm($"This deletes the user \"{user}\". Applications can't log in with its password any more. {effect}");
-        bool isSelf = run.Cluster!.FindUser() == user;
-        foreach (ScramCredential credential in stored)
-        {
-            try
-            {
-                await client.Admin.DeleteScramCredentialAsync(user, credential.Mechanism);
-            }
-            catch (KafkaException e) when (isSelf && credential == stored[^1] && e.Error.Code == ErrorCode.SaslAuthenticationFailed)
-            {
-                // Users who delete themselves may lose their connection before the response, and are refused from then on.
-            }
-        }
+        foreach (ScramCredential one in stored) await client.Admin.DeleteScramCredentialAsync(user, one.Mechanism);
         return run.Finish($"Deleted the user \"{user}\". {effect}\nIts ACLs stay; 'sluice acl revoke' removes them.");
     }
 

@@ -1,6 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
+using Sluice.Protocol;
 using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Network.Authentication;
@@ -55,7 +56,13 @@ internal sealed class RevocationWatch(BrokerConfigLayers atStart) : IMetadataPub
         foreach (string name in delta.Revoked) Revoke(name).ForEach(Close);
     }
 
-    private static void Close(ClientConnection connection) => connection.Loop.Lane.Post(_ => connection.Close(CloseReason.Revoked));
+    /// <summary>A user who deletes itself still gets that response, as it can't log in to ask again. No other request starts.</summary>
+    private static void Close(ClientConnection connection) => connection.Loop.Lane.Post(_ =>
+    {
+        if (connection is { IsClosed: false, Notes.Last.Api: ApiKey.AlterUserScramCredentials })
+            connection.CloseWhenSent(CloseReason.Revoked, dropsInProgress: false);
+        else connection.Close(CloseReason.Revoked);
+    });
 
     private List<ClientConnection> Revoke(string name)
     {

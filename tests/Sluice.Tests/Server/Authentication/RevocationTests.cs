@@ -60,6 +60,22 @@ public sealed class RevocationTests
     }
 
     [Fact]
+    public void A_user_who_deletes_itself_gets_the_response_before_its_connection_ends()
+    {
+        var request = new AlterUserScramCredentialsRequest { Deletions = [new() { Name = "alice", Mechanism = Sha256.Code }] };
+        for (int node = 0; node < 3; node++)
+        {
+            SetPassword("alice", Sha256);
+            SteppedClient alice = LogIn("alice", node);
+
+            var response = alice.Call<AlterUserScramCredentialsResponse>(ApiKey.AlterUserScramCredentials, 0, request);
+
+            Assert.Equal(0, response.Results[0].ErrorCode);
+            Assert.True(HasEnded(alice));
+        }
+    }
+
+    [Fact]
     public void A_new_password_and_a_change_of_the_mechanism_end_neither_connections_nor_tokens()
     {
         SteppedClient alice = LogIn("alice"), job = LogIn(CreateToken(alice));
