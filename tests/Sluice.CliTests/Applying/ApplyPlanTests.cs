@@ -113,6 +113,26 @@ public sealed class ApplyPlanTests
         Assert.All(Make(Nothing, Everything).Changes, static change => Assert.NotNull(change.Risk));
     }
 
+    [Fact]
+    public void A_safeguard_ends_only_if_the_file_says_so()
+    {
+        Dictionary<string, ConfigValue> protection = new() { ["sluice.deletion.protection"] = new("true", ConfigOrigin.Topic) };
+        PresentState state = Cluster with
+        {
+            Settings = new Dictionary<string, ConfigValue>
+            {
+                ["sluice.deleted.topic.retention.ms"] = new("21600000", ConfigOrigin.AllBrokers),
+                ["sluice.sasl.revocation.enable"] = new("true", ConfigOrigin.AllBrokers),
+                ["sluice.quorum.manage.voters"] = new("true", ConfigOrigin.AllBrokers),
+            },
+            Topics = new Dictionary<string, PresentState.Topic> { ["orders"] = new("orders", 1, [1], protection) },
+        };
+
+        Assert.Empty(Make("{settings: {}, topics: {orders: {}}}", Everything, state).Changes);
+        Assert.Single(Plan.Make(new ClusterFile { Topics = [] }, state, Everything).Problems);
+        Assert.Single(Make("topics: {orders: {settings: {sluice.deletion.protection: false}}}", state: state).Changes);
+    }
+
     [Theory]
     [InlineData("topics: {orders: {settings: {retention.ms: 1h}}}", true)]
     [InlineData("topics: {orders: {settings: {retention.ms: 1d}}}", false)]

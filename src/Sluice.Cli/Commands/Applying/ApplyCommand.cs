@@ -3,6 +3,7 @@ using Sluice.Cli.Commands.Applying.Files;
 using Sluice.Cli.Commands.Applying.Planning;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Applying;
 
@@ -84,6 +85,9 @@ internal sealed class ApplyCommand : FriendlyCommand
         run.Terminal.Out.Write(ClusterFileWriter.Format(present.Export()));
         foreach (var secret in present.Settings?.Where(static setting => setting.Value.IsSecret) ?? [])
             run.Warn($"{secret.Key} is left out, because the cluster hides its value.");
+        string[] underscored = [.. present.Topics!.Keys.Where(Ownership.IsInternalOnlyByName).Order(StringComparer.Ordinal)];
+        if (underscored.Length > 0)
+            run.Warn($"Topics that begin with _ count as internal, and are left out: {Sentences.List(underscored)}. Add your own by hand.");
         foreach (FileProblem gap in reader.Gaps) run.Warn($"The export is incomplete. {gap.Message}");
         return reader.Gaps.Count == 0 ? ExitCode.Ok : ExitCode.PartlyDone;
     }

@@ -3,8 +3,10 @@ using Sluice.Cli.Commands.Acls;
 using Sluice.Cli.Commands.Applying.Files;
 using Sluice.Cli.Commands.Applying.Planning;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Applying;
 
@@ -48,8 +50,9 @@ internal sealed class ApplyRun(CommandRun run, string path, Sections pruned)
         }
 
         if (risks.Length > 0) run.Confirm(string.Join('\n', risks), FindWordToType(plan));
-        if (await new PlanExecution(run, client.Admin, plan).RunAsync(Rate) && await IsVisibleAsync(client.Admin, file, plan))
-            return run.Finish($"Made {count}.");
+        bool isAccepted = await new PlanExecution(run, client.Admin, plan).RunAsync(Rate);
+        await SayHowToRestoreAsync(client.Admin, plan);
+        if (isAccepted && await IsVisibleAsync(client.Admin, file, plan)) return run.Finish($"Made {count}.");
         run.Say($"The file is not fully applied. {HowToGoOn}");
         return run.Terminal.Signal == 0 ? ExitCode.PartlyDone : ExitCode.Signalled + run.Terminal.Signal;
     }
@@ -114,6 +117,15 @@ internal sealed class ApplyRun(CommandRun run, string path, Sections pruned)
             string things = HumanText.FormatCount(count, section == Sections.Acls ? "ACL" : word.TrimEnd('s'));
             run.Say($"Not in the file, and kept without --prune {word}: {things}.");
         }
+    }
+
+    private async Task SayHowToRestoreAsync(IAdminClient admin, Plan plan)
+    {
+        string[] deleted = [.. plan.Changes.OfType<Change.DeleteTopic>().Select(static change => change.Name)];
+        if (deleted.Length == 0 || await DeletedTopics.TryListAsync(admin) is not { NotKeptReason: null } list) return;
+        string[] kept = [.. deleted.Intersect(list.Topics.Select(static topic => topic.Name))];
+        if (kept.Length > 0)
+            run.Say($"Within {HumanText.FormatDuration(list.Retention)}, 'sluice topic restore' can bring back {Sentences.List(kept)}.");
     }
 
     /// <summary>Plans again until no change is left. Brokers lag behind the controller, and a hosted cluster may ignore a value.</summary>

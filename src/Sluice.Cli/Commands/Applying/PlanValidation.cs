@@ -29,6 +29,7 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
             && await AclRangeSupport.FindProblemAsync(admin, [ranged.Acl]) is { } problem)
             plan.Refuse(ranged.Line, problem);
         await DropRisksOfEmptyTopicsAsync();
+        await AddRisksOfRestorableTopicsAsync();
 
         ConfigChange[] ofCluster =
             [.. from one in plan.Changes.OfType<Change.SetSetting>() where one.Target == ConfigTarget.AllBrokers select one.Setting];
@@ -156,6 +157,21 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
         {
             AddDenial(changes[0], e.Error.Reason);
             return null;
+        }
+    }
+
+    /// <summary>Whoever reverts the commit that has pruned a topic expects its records back, and would get an empty topic.</summary>
+    private async Task AddRisksOfRestorableTopicsAsync()
+    {
+        if (!plan.Changes.Exists(static change => change is Change.CreateTopic)) return;
+        HashSet<string> kept = [.. (await DeletedTopics.TryListAsync(admin))?.Topics.Select(static topic => topic.Name) ?? []];
+        for (int i = 0; i < plan.Changes.Count; i++)
+        {
+            if (plan.Changes[i] is not Change.CreateTopic { Name: var name } change || !kept.Contains(name)) continue;
+            plan.Changes[i] = change with
+            {
+                Risk = $"This creates \"{name}\" empty. 'sluice topic restore {name}' would bring back the deleted topic with its records.",
+            };
         }
     }
 

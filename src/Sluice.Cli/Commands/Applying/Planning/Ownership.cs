@@ -3,6 +3,7 @@ using Sluice.Cli.Commands.Applying.Files;
 using Sluice.Inspection;
 using Sluice.Metadata;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Keeping;
 using Sluice.Metadata.Voters;
 
 namespace Sluice.Cli.Commands.Applying.Planning;
@@ -24,9 +25,9 @@ internal static class Ownership
     public static bool IsExported(ConfigTarget target, string name, ConfigValue setting) =>
         IsReadable(setting) && !IsManaged(name) && (target, name, setting.Value) != (ConfigTarget.AllBrokers, Minimum, "1");
 
-    /// <summary>The cluster's minimum can't be unset, and <c>cluster add</c> turns the keeping of the voters on.</summary>
+    /// <summary>The cluster's minimum can't be unset.</summary>
     public static bool MayBePruned(ConfigTarget target, string name, ConfigValue setting) =>
-        IsExported(target, name, setting) && !(target == ConfigTarget.AllBrokers && name is Minimum or VoterRule.Setting);
+        IsExported(target, name, setting) && !IsSafeguard(name) && (target, name) != (ConfigTarget.AllBrokers, Minimum);
 
     public static bool IsReadable(ConfigValue setting) => setting is { IsSecret: false, Value: not null };
 
@@ -36,10 +37,17 @@ internal static class Ownership
     /// <summary>Brokers mark only three topics as internal. By custom, those of registries and other tools begin with _ too.</summary>
     public static bool HasInternalName(string topic) => topic.StartsWith('_');
 
+    public static bool IsInternalOnlyByName(string topic) =>
+        HasInternalName(topic) && !topic.StartsWith("__", StringComparison.Ordinal) && topic != TopicRoles.UsualSchemaTopic;
+
     /// <summary>True for the usual names of the internal topics of Kafka Streams, Kafka Connect and MirrorMaker.</summary>
     public static bool HoldsApplicationState(string topic) => Matches(StateTopics, topic);
 
     public static bool IsIgnored(ClusterFile file, string topic) => HasInternalName(topic) || Matches(file.IgnoredTopics, topic);
+
+    /// <summary>These are there for mistakes, such as an outdated file. So a file must name them to turn them off.</summary>
+    private static bool IsSafeguard(string setting) =>
+        setting is KeepingRules.ProtectionSetting or KeepingRules.RetentionSetting or RevokedCredentials.Setting or VoterRule.Setting;
 
     private static bool Matches(IEnumerable<string> patterns, string topic) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, topic, ignoreCase: false));

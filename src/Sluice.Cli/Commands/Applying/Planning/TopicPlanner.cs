@@ -1,13 +1,14 @@
 using Sluice.Cli.Commands.Applying.Files;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection;
+using Sluice.Metadata.Keeping;
 
 namespace Sluice.Cli.Commands.Applying.Planning;
 
 /// <summary>Plans the topics.</summary>
 internal static class TopicPlanner
 {
-    private const string Protection = "sluice.deletion.protection";
+    private const string Protection = KeepingRules.ProtectionSetting;
 
     public static void Add(Plan plan, ClusterFile file, IReadOnlyDictionary<string, PresentState.Topic> present)
     {
@@ -68,7 +69,7 @@ internal static class TopicPlanner
             string name = $"topic \"{topic.Name}\"";
             if (Ownership.HoldsApplicationState(topic.Name)) spared.Add(topic.Name);
             else if (plan.Prunes(Sections.Topics) && topic.Settings.GetValueOrDefault(Protection)?.Value == "true")
-                plan.Refuse(0, $"The {name} is not in the file, but has {Protection}=true. List it, or unset that first.");
+                plan.Refuse(0, $"The {name} is not in the file, but has {Protection}=true. List it, or first set that to false.");
             else plan.AddDeletion(Sections.Topics, new Change.DeleteTopic(topic) { Risk = $"This deletes the {name} with its records." });
         }
 
