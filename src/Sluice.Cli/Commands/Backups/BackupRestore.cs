@@ -95,6 +95,11 @@ internal sealed class BackupRestore : FriendlyCommand
         using (run.Terminal.Waits.For("controllers that may still run"))
             running = await node.FindRunningAsync();
         Report(run, restore, node.Run(running, run.Get(_isLate)));
+        if (!node.Plan.Brokers.Contains(restore.Settings.NodeId) && brokers is [])
+        {
+            run.Warn($"Node {restore.Settings.NodeId} was no broker at the time of the backup, so it joins empty.\nIf it has replaced "
+                + "a node since, this copy of its folder is too old. Empty its data, copy the folder again, and restore again.");
+        }
         if (node.Plan.Administrator is { } admin) run.Say($"The user {admin.Name} has the password of admin.properties, not the backup's.");
         if (restore.Settings.Int("transaction.state.log.replication.factor") is var factor && factor > node.Plan.Brokers.Count)
             run.Warn($"The folder's replication factors need {factor} brokers. Until so many run, transactions and new topics may fail.");
