@@ -55,6 +55,13 @@ public sealed class ChartTests
     }
 
     [Fact]
+    public void Dedicated_controllers_look_for_their_zone_too_but_need_none() => Assert.Equal(
+        ["rack zone", "rack zone optional"],
+        Render("controllers.separate=true,racks.enabled=true,racks.label=zone").Where(static item => item.Text("kind") == "StatefulSet")
+            .SelectMany(static set => set.Items("spec.template.spec.initContainers"))
+            .Select(static container => string.Join(' ', container.Items("args").Select(static word => $"{word}"))));
+
+    [Fact]
     public void More_brokers_or_topics_restart_no_pod() =>
         Assert.Equal(PodIn(Defaults.Value).ToJsonString(), PodIn(Render("brokers.replicas=5,topics[0].name=orders")).ToJsonString());
 

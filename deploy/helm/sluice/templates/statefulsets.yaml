@@ -3,7 +3,7 @@
 {{- $pool := get $.Values (print $role "s") }}
 {{- $selector := set (include "sluice.selector" $ | fromYaml) "app.kubernetes.io/component" $role }}
 {{- $isBroker := eq $role "broker" }}
-{{- $hasRack := and $isBroker $.Values.racks.enabled }}
+{{- $hasRack := $.Values.racks.enabled }}
 {{- $hasConsole := and $isBroker ($.Values.console).enabled }}
 ---
 apiVersion: apps/v1
@@ -47,7 +47,7 @@ spec:
       initContainers:
         - name: rack
           {{- include "sluice.container" $ | nindent 10 }}
-          args: [rack, {{ quote $.Values.racks.label }}]
+          args: [rack, {{ quote $.Values.racks.label }}{{ if not $isBroker }}, optional{{ end }}]
           resources: {{ toJson $.Values.hooks.resources }}
           env:
             - {name: MACHINE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}

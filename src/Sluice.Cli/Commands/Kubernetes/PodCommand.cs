@@ -17,6 +17,7 @@ internal static class PodCommand
     {
         ["run"] => RunNode(terminal),
         ["rack", string label] => SaveRack(label, terminal),
+        ["rack", string label, "optional"] => SaveRackIfKnown(label, terminal),
         ["before-stop", string limit] => ChartHooks.BeforeStop(Require("POD_NAME", terminal), limit, terminal),
         ["before-upgrade", string next] => ChartHooks.BeforeUpgradeAsync(ChartRelease.Parse(next), terminal).GetAwaiter().GetResult(),
         ["set-up"] => ChartHooks.SetUpAsync(terminal).GetAwaiter().GetResult(),
@@ -54,6 +55,20 @@ internal static class PodCommand
         Uri server = new UriBuilder("https", Require("KUBERNETES_SERVICE_HOST", terminal), port).Uri;
         File.WriteAllText(PodFiles.Rack, MachineLabel.ReadAsync(server, Require("MACHINE_NAME", terminal), label).GetAwaiter().GetResult());
         return ExitCode.Ok;
+    }
+
+    /// <summary>A dedicated controller needs its rack only for the warnings of <c>cluster health</c>, so it starts without one.</summary>
+    private static int SaveRackIfKnown(string label, Terminal terminal)
+    {
+        try
+        {
+            return SaveRack(label, terminal);
+        }
+        catch (CommandFailedException e)
+        {
+            terminal.Warn($"This controller gets no rack. {e.Message}");
+            return ExitCode.Ok;
+        }
     }
 
     private static string Require(string variable, Terminal terminal) => terminal.GetVariable(variable) is { Length: > 0 } value
