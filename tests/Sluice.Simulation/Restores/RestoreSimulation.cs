@@ -129,7 +129,10 @@ internal sealed class RestoreSimulation : WorkloadSimulation
         World.Tally.Count(Counter.RefusedRestores);
         _wasRefused = wasGivenUp || _plan.Losses == LossRule.UnflushedOnOne;
         if (_wasRefused) return;
-        if (!admin.WasOffline) throw new ViolationException("needless-refusal", admin.Loss!);
+
+        // Without a boot id, a broker can't tell the end of its process from a power cut.
+        bool isInDoubt = admin.WasOffline || (World.Cluster.Options.HasWindowsRules && _plan.Losses == LossRule.Nothing);
+        if (!isInDoubt) throw new ViolationException("needless-refusal", admin.Loss!);
 
         // The controller can't know that no record is lost, but this run does. So the best logs must pass all checks.
         admin.AcceptsLoss = true;
