@@ -146,8 +146,8 @@ function Moves({ plan }: { plan: Plan }) {
           onClose={() => setAsks(false)}
         >
           <p>
-            This starts {describe(plan)}. At most {maxAtOnce} partitions change brokers at once. To limit the rate, use the command
-            with <code>--throttle</code>.
+            This starts {describe(plan)}. At most {maxAtOnce} partitions change brokers at once. To limit the rate, use the command with{" "}
+            <code>--throttle</code>.
           </p>
         </FormDialog>
       )}
