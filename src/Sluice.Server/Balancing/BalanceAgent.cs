@@ -67,12 +67,15 @@ internal sealed class BalanceAgent(
         foreach ((LogDirectory directory, SpaceGauge gauge) in spaces)
         {
             if (gauge.Last is not { } space) continue;
-            sum = sum.Plus(space.TotalBytes, space.UsableBytes);
+
+            // Deleted topics give up their space before the disk fills, so they are no reason to copy anything.
+            long usable = space.UsableBytes + Math.Min(directory.Space.KeptBytes, Math.Max(0, space.TotalBytes - space.UsableBytes));
+            sum = sum.Plus(space.TotalBytes, usable);
             if (spaces.Count == 1) continue;
             listed.Add(directory);
             (heartbeat.LogDirs ??= []).Add(new()
             {
-                Path = directory.Path, TotalBytes = space.TotalBytes, UsableBytes = space.UsableBytes, IsCordoned = !MayReceive(directory),
+                Path = directory.Path, TotalBytes = space.TotalBytes, UsableBytes = usable, IsCordoned = !MayReceive(directory),
             });
         }
         (heartbeat.TotalBytes, heartbeat.UsableBytes) = (sum.TotalBytes, sum.TotalBytes - sum.UsedBytes);
