@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Cli.Hosting.Http;
+using Sluice.Metadata.Keeping;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
 
@@ -70,6 +71,7 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
             Line("share.coordinator.state.topic.replication.factor", $"{replicas}"),
             Line("share.coordinator.state.topic.min.isr", $"{Math.Max(1, replicas - 1)}"),
             "group.initial.rebalance.delay.ms=0",
+            $"{KeepingRules.RetentionSetting}={KeepingRules.UsualRetentionMs}",
             Line(OwnSettings.HttpListeners, $"http://localhost:{HttpPort}"),
             $"{ConsoleSettings.ListenersName}={ConsoleAddress}",
             $"{RegistrySettings.ListenersName}={RegistryAddress}",
