@@ -20,7 +20,7 @@ internal static class MoveCampaign
         List<string> settings = [];
         Dictionary<string, int> numbers = new()
         {
-            ["--mbit"] = 20, ["--megabytes"] = 40, ["--rounds"] = 2, ["--kilobytes"] = 600, ["--bursts"] = 10,
+            ["--mbit"] = 20, ["--megabytes"] = 120, ["--rounds"] = 2, ["--kilobytes"] = 600, ["--bursts"] = 10,
         };
         foreach (string[] option in words.Where(static word => word != Isolated).Chunk(2))
         {
