@@ -1,4 +1,4 @@
-# One node for development: docker-compose up -d kafka
+# One node for development: docker compose up --wait
 # Clients use localhost:9092, or kafka:19092 from other containers. The console is http://localhost:8080 (admin, sluice-console).
 services:
   kafka:
@@ -28,6 +28,10 @@ services:
   # This is here so that the command of many courses works: docker-compose up -d kafka zookeeper
   zookeeper:
     image: debian:13-slim
+    # It starts only if it is named, because "up --wait" fails when a container ends.
+    profiles: [zookeeper]
+    # "down" leaves this container, which could not start again in a network that was removed.
+    network_mode: none
     command:
       - echo
       - >-

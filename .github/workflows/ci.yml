@@ -25,6 +25,18 @@ jobs:
       # Only root can install the programs that tests need, and make network namespaces.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run
 
+  containers:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - run: sudo apt-get update && sudo apt-get install -y kcat
+      - run: ./campaign containers
+
   sql-server:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -48,15 +48,25 @@ jobs:
 
   image:
     needs: version
-    runs-on: ubuntu-24.04
+    # Each image is built on its own architecture, because the compiler would take hours in an emulator.
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {system: ubuntu-24.04, artifact: image}
+          - {system: ubuntu-24.04-arm, artifact: image-arm64}
+    runs-on: ${{ matrix.system }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
+      - run: sudo apt-get update && sudo apt-get install -y kcat
+      - run: ./campaign containers
+      # This takes the layers that the campaign has tested from Docker's cache.
       - run: docker build --tag "sluice:${GITHUB_REF_NAME#v}" .
       - run: docker run --rm "sluice:${GITHUB_REF_NAME#v}" sluice version
       - run: docker save --output sluice-image.tar "sluice:${GITHUB_REF_NAME#v}"
       - uses: actions/upload-artifact@v4
         with:
-          name: image
+          name: ${{ matrix.artifact }}
           path: sluice-image.tar
           if-no-files-found: error
