@@ -20,15 +20,15 @@ internal sealed class CommitAudit
     /// <summary>The mirror uses the admin client, but only follows the commits in another cluster.</summary>
     private const string MirrorClientId = "sluice-mirror";
 
-    /// <summary>A web UI keeps its connection, and its user may try several resets in a row.</summary>
-    private const int MaxResetsInRow = 5;
+    /// <summary>A web UI keeps its connection, and its user may try several resets in a row. It applies to each direction.</summary>
+    private const int MaxEntriesInRow = 5;
 
     private const int MaxCommitters = 20_000;
 
     private readonly Lock _gate = new();
 
     /// <summary>By a hash of connection and group, so that long ids take no memory.</summary>
-    private readonly Dictionary<int, (Instant Time, int InRow)> _lastCommits = [];
+    private readonly Dictionary<int, Row> _rows = [];
 
     /// <summary>Notes the offsets before the shard decides. Returns what describes the change, or null for an ordinary commit.</summary>
     public Func<OffsetCommitResponse, AuditEvent?>? Observe(
@@ -43,9 +43,11 @@ internal sealed class CommitAudit
         {
             moves.RemoveAll(move => response.Topics[move.TopicIndex].Partitions[move.PartitionIndex].ErrorCode != 0);
             if (moves.Count == 0) return null; // A refused attempt must not make the next one look regular.
-            int inRow = isTool ? 1 : CountInRow(committer, now);
+            bool rewinds = moves.Exists(static move => move.Asked.CommittedOffset < move.Before);
+            Row row = isTool ? default : CountInRow(committer, now, rewinds);
             moves.RemoveAll(static move => move.Before == move.Asked.CommittedOffset);
-            if (moves.Count == 0 || (isTool ? AuditActions.GroupReset : Judge(moves, inRow, hadMembers)) is not { } action) return null;
+            if (moves.Count == 0) return null;
+            if ((isTool ? AuditActions.GroupReset : Judge(moves, rewinds, row, hadMembers)) is not { } action) return null;
             return new AuditEvent(action, request.GroupId, moves.ConvertAll(
                 static move => GroupAudit.OffsetChange(move.Topic, move.Asked.PartitionIndex, move.Before, move.Asked.CommittedOffset)));
         };
@@ -55,20 +57,29 @@ internal sealed class CommitAudit
     private static bool IsTool(OffsetCommitRequest request, string clientId) =>
         (request.IsReset && clientId != MirrorClientId) || clientId.Contains("adminclient", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Judges an unknown client by what it does. Returns the action, or null for a consumer's progress.</summary>
-    private static string? Judge(List<Move> moves, int inRow, bool hadMembers)
+    /// <summary>
+    /// Judges an unknown client by what it does. Returns the action, or null for a consumer's progress. A client that keeps moving in one
+    /// direction ends with a <c>group.commit</c>, so that an undo doesn't take its earlier entries for the last reset.
+    /// </summary>
+    private static string? Judge(List<Move> moves, bool rewinds, Row row, bool hadMembers)
     {
         // A consumer takes the leader epoch from the records that it has read.
         bool hasRead = moves.Exists(static move => move.Asked.CommittedLeaderEpoch >= 0);
-        bool rewinds = moves.Exists(static move => move.Asked.CommittedOffset < move.Before);
+        bool isFirst = row.Rewinds + row.Others == 1;
 
-        if (rewinds) return inRow == 1 || !hasRead ? AuditActions.GroupReset : null;
-        if (hadMembers && !hasRead) return inRow <= MaxResetsInRow ? AuditActions.GroupReset : null;
-        if (inRow > 1 || moves.TrueForAll(static move => move.Before is null)) return null;
+        if (rewinds && hasRead) return isFirst ? AuditActions.GroupReset : null;
+
+        // Of two jobs that share a group id, the slower one goes back with each commit.
+        if (rewinds) return Name(row.Rewinds, resets: MaxEntriesInRow - 1);
+        if (hadMembers && !hasRead) return Name(row.Others, resets: 1);
+        if (!isFirst || moves.TrueForAll(static move => move.Before is null)) return null;
         if (hasRead && !hadMembers) return null;
 
         // A skip by a tool and the first commit of a restarted consumer look the same, so the old offsets are kept under a neutral name.
         return AuditActions.GroupCommit;
+
+        static string? Name(long count, int resets) =>
+            count <= resets ? AuditActions.GroupReset : count <= MaxEntriesInRow ? AuditActions.GroupCommit : null;
     }
 
     private static List<Move> FindMoves(OffsetCommitRequest request, GroupShard shard, IClusterView cluster)
@@ -90,18 +101,19 @@ internal sealed class CommitAudit
         return moves;
     }
 
-    /// <summary>Counts the commits without a long pause between them, up to one more than can be resets.</summary>
-    private int CountInRow(int committer, Instant now)
+    /// <summary>Counts the commits without a long pause between them.</summary>
+    private Row CountInRow(int committer, Instant now, bool rewinds)
     {
         lock (_gate)
         {
-            bool isKnown = _lastCommits.TryGetValue(committer, out var last);
-            if (!isKnown && _lastCommits.Count >= MaxCommitters) _lastCommits.Clear();
-            int inRow = isKnown && now < last.Time.PlusMs(RegularMs) ? Math.Min(last.InRow, MaxResetsInRow) + 1 : 1;
-            _lastCommits[committer] = (now, inRow);
-            return inRow;
+            bool isKnown = _rows.TryGetValue(committer, out Row row);
+            if (!isKnown && _rows.Count >= MaxCommitters) _rows.Clear();
+            if (row.Last.PlusMs(RegularMs) < now) row = default;
+            return _rows[committer] = rewinds ? new(now, row.Rewinds + 1, row.Others) : new(now, row.Rewinds, row.Others + 1);
         }
     }
+
+    private readonly record struct Row(Instant Last, long Rewinds, long Others);
 
     /// <summary>The indexes are positions in the request, and thus in the response.</summary>
     private readonly record struct Move(int TopicIndex, int PartitionIndex, string Topic, OffsetCommitRequestPartition Asked, long? Before);

@@ -48,6 +48,20 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
     }
 
     [Fact]
+    public void An_undo_names_the_client_and_warns_if_the_group_has_gone_on()
+    {
+        CreateTopic();
+        Run("group reset NAME -t NAME --to 1 --yes -X client.id=laptop");
+        string atOnce = Run("group reset NAME --undo --dry-run").Error;
+        Assert.Contains("\"laptop\"", atOnce, StringComparison.Ordinal);
+        Assert.DoesNotContain("changed since", atOnce, StringComparison.Ordinal);
+
+        Run("consume NAME -g NAME -n 1");
+
+        Assert.Contains("changed since", Run("group reset NAME --undo --dry-run").Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Old_offsets_are_not_restored_outside_of_the_partition_or_into_a_new_topic()
     {
         CreateTopic();

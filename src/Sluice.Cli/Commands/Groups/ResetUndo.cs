@@ -11,12 +11,14 @@ namespace Sluice.Cli.Commands.Groups;
 /// <summary><c>sluice group reset --undo</c>: gives a group the offsets that an entry of the audit log has as its values before.</summary>
 internal sealed class ResetUndo(CommandRun run, IAdminClient admin, GroupScope scope, string name)
 {
+    private const int MaxListedResets = 5;
+
     private bool _isPartial;
 
     public async Task<int> RunAsync(string? entryId, Func<TopicPartition, bool> isChosen)
     {
         AuditEntry entry = await FindEntryAsync(entryId);
-        run.Say($"Undoing the {entry.Action} by {entry.User} from {entry.Address} at {HumanText.FormatTime(entry.Time)}.");
+        run.Say($"Undoing the {entry.Action} {DescribeOrigin(entry)}.");
         GroupDescription? group = await scope.TryFindAsync(admin, name);
         if (group is not null && GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
         bool wasShare = entry.Changes.Contains(new AuditChange("type", nameof(GroupKind.Share), null));
@@ -27,6 +29,7 @@ internal sealed class ResetUndo(CommandRun run, IAdminClient admin, GroupScope s
         if (before.Count == 0) throw CommandFailedException.NotFound("That entry has no such offsets to restore. Nothing was changed.");
         Dictionary<TopicPartition, long> current = (group is null ? [] : await GroupReset.ReadOffsetsAsync(admin, name, isShare))
             .Where(static offset => !offset.Value.IsSpecial).ToDictionary(static offset => offset.Key, static offset => offset.Value.Value);
+        WarnOfLaterCommits(entry, current.Where(offset => before.ContainsKey(offset.Key)));
         OffsetMove[] plan = await PlanAsync(before, current);
         TopicPartition[] removed = ChooseRemovals(before, current, isShare);
         run.Print(OffsetMove.List(plan));
@@ -46,6 +49,9 @@ internal sealed class ResetUndo(CommandRun run, IAdminClient admin, GroupScope s
     private static string Names(IEnumerable<TopicPartition> partitions) =>
         Sentences.List([.. partitions.Select(static partition => $"{partition.Topic}-{partition.Partition}")]);
 
+    private static string DescribeOrigin(AuditEntry entry) => HumanText.Escape(
+        $"by {entry.User} from {entry.Address} with the client id \"{entry.ClientId}\" at {HumanText.FormatTime(entry.Time)}");
+
     private async Task<AuditEntry> FindEntryAsync(string? id)
     {
         AuditLogDescription log = await admin.ReadAuditLogAsync(new() { Resource = name, Action = "group", Limit = int.MaxValue });
@@ -62,8 +68,18 @@ internal sealed class ResetUndo(CommandRun run, IAdminClient admin, GroupScope s
         AuditEntry last = log.Entries.FirstOrDefault(static entry => entry.Action is AuditActions.GroupReset or AuditActions.GroupCommit)
             ?? throw CommandFailedException.NotFound($"The audit log has no reset of the group \"{name}\".\n{hint}");
         if (last.Action == AuditActions.GroupReset) return last;
+        string resets = string.Concat(log.Entries.Where(static entry => entry.Action == AuditActions.GroupReset).Take(MaxListedResets)
+            .Select(static entry => $"{entry.Id} is a {entry.Action} {DescribeOrigin(entry)}.\n"));
         throw new CommandFailedException(
-            $"The last entry, {last.Id}, may be a reset or the commit of a consumer with assign(). Nothing was changed.\n{hint}");
+            $"The last entry, {last.Id}, may be a reset or the commit of a consumer with assign(). Nothing was changed.\n{resets}{hint}");
+    }
+
+    /// <summary>The entry may be months old, if the reset that the user means has left none.</summary>
+    private void WarnOfLaterCommits(AuditEntry entry, IEnumerable<KeyValuePair<TopicPartition, long>> current)
+    {
+        HashSet<(string, string?)> left = [.. entry.Changes.Select(static change => (change.Name, change.After))];
+        if (current.All(offset => left.Contains(($"{offset.Key.Topic}-{offset.Key.Partition}", $"{offset.Value}")))) return;
+        run.Warn("The group's offsets have changed since that entry. The undo takes back those changes too.");
     }
 
     private Dictionary<TopicPartition, long?> ReadOffsetsBefore(AuditEntry entry, Func<TopicPartition, bool> isChosen)

@@ -188,6 +188,23 @@ public sealed class AuditedChangesTests
     }
 
     [Fact]
+    public void Two_jobs_that_share_a_group_id_do_not_fill_the_log()
+    {
+        _carol.FindCoordinator("g");
+        SteppedClient slower = Connect("job");
+
+        for (int offset = 0; offset < 20; offset++)
+        {
+            Commit(_carol, offset + 100);
+            Commit(slower, offset);
+        }
+
+        AssertNew(
+            "group.reset g: t-0 100>0", "group.reset g: t-0 101>1", "group.reset g: t-0 102>2", "group.reset g: t-0 103>3",
+            "group.commit g: t-0 104>4");
+    }
+
+    [Fact]
     public void What_is_removed_from_a_group_is_recorded_but_not_that_a_member_leaves()
     {
         _carol.FindCoordinator("g");
@@ -198,13 +215,13 @@ public sealed class AuditedChangesTests
         Commit(_carol, 4);
         var deletion = new OffsetDeleteRequest { GroupId = "g", Topics = [new() { Name = "t", Partitions = [new()] }] };
         _carol.Call<OffsetDeleteResponse>(ApiKey.OffsetDelete, 0, deletion);
-        for (int offset = 5; offset <= 20; offset++) Commit(_carol, offset); // Only the first five in a row can be resets.
+        for (int offset = 5; offset <= 20; offset++) Commit(_carol, offset); // Only the first in a row counts as a reset.
         _carol.Call<DeleteGroupsResponse>(ApiKey.DeleteGroups, 2, new DeleteGroupsRequest { GroupsNames = ["g", "missing"] });
 
         AssertNew(
             $"group.remove-members g: {removed} billing/{_carol.ReadAudit().Records()[0].Address}>", "group.reset g: t-0 >4",
-            "group.delete-offsets g: t-0 4>", "group.reset g: t-0 >5", "group.reset g: t-0 5>6", "group.reset g: t-0 6>7",
-            "group.reset g: t-0 7>8", "group.delete g: type Classic>, t-0 20>");
+            "group.delete-offsets g: t-0 4>", "group.commit g: t-0 >5", "group.commit g: t-0 5>6", "group.commit g: t-0 6>7",
+            "group.commit g: t-0 7>8", "group.delete g: type Classic>, t-0 20>");
 
         string Join() => member.Call<JoinGroupResponse>(ApiKey.JoinGroup, 3, new JoinGroupRequest
         {
