@@ -34,7 +34,8 @@ internal sealed class CommitAudit
     public Func<OffsetCommitResponse, AuditEvent?>? Observe(
         RequestContext context, OffsetCommitRequest request, GroupShard shard, IClusterView cluster)
     {
-        int committer = HashCode.Combine(context.Connection, request.GroupId);
+        // A connection that moves to another loop becomes a new object, but keeps its socket.
+        int committer = HashCode.Combine(context.Connection.TransportSocket, request.GroupId);
         Instant now = context.ReceivedAt;
         List<Move> moves = FindMoves(request, shard, cluster);
         bool hadMembers = shard.TryFind(request.GroupId, out Group? group) && group.ProtocolType.Length > 0;
