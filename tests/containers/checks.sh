@@ -62,8 +62,8 @@ expect_console() {
   [[ -n $script ]] || fail "The page at $site has no script. Was the program built without Node.js?"
   expect javascript http --fail --compressed --output /dev/null --write-out '%{content_type}' "$site/$script"
   expect 401 http --output /dev/null --write-out '%{http_code}' "$site/api/v1/topics"
-  cookie=$(http --fail --include --header 'X-Sluice: 1' --json '{"user": "admin", "password": "sluice-console"}' "$site/api/v1/session" |
-    sed -n 's/^Set-Cookie: \([^;]*\).*/\1/p')
+  cookie=$(http --fail --include --header 'X-Sluice: 1' --header 'Content-Type: application/json' \
+    --data '{"user": "admin", "password": "sluice-console"}' "$site/api/v1/session" | sed -n 's/^Set-Cookie: \([^;]*\).*/\1/p')
   expect '"orders"' http --fail --cookie "$cookie" "$site/api/v1/topics"
 }
 
@@ -85,7 +85,7 @@ check_single() {
   step "clients on the host and in another container, and the console"
   produce 9092
   expect_records 9092
-  expect orders:2: compose run --rm --no-TTY kafka kafka-get-offsets.sh --bootstrap-server kafka:19092 --topic orders
+  expect orders:2: compose run --rm -T kafka kafka-get-offsets.sh --bootstrap-server kafka:19092 --topic orders
   expect_console 8080
 
   step "up -d kafka zookeeper, and a clean shutdown"

@@ -20,7 +20,7 @@ write_overrides() {
 }
 
 run_with_docker() {
-  require "The checks need kcat and curl." kcat curl
+  require "The checks need kcat, curl, and timeout from GNU coreutils." kcat curl timeout
   docker compose version >/dev/null || refuse "The checks need Docker's plug-in Compose, 2.18 or later. Install it, or use --qemu."
   if [[ -n $program ]]; then
     echo "Stand-in: $program, for the stage that compiles."
