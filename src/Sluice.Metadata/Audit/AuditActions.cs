@@ -38,6 +38,7 @@ internal static class AuditActions
     public const string VoterRemove = "voter.remove";
     public const string FeatureUpdate = "feature.update";
     public const string ClientMetricsConfig = "client-metrics.config";
+    public const string MetadataExport = "metadata.export";
 
     public static IReadOnlyList<string> All { get; } =
     [
@@ -45,7 +46,7 @@ internal static class AuditActions
         TopicDeleteRecords, TopicMoveLogDir, TopicAcceptLoss, GroupReset, GroupCommit, GroupDelete, GroupDeleteOffsets,
         GroupRemoveMembers, GroupGiveUpLetters, GroupConfig, TransactionAbort, AclCreate, AclDelete, UserPassword, UserDelete,
         TokenCreate, TokenRenew, TokenExpire, QuotaAlter, BrokerConfig, BrokerLogLevel, BrokerUnregister,
-        ControllerUnregister, VoterAdd, VoterRemove, FeatureUpdate, ClientMetricsConfig,
+        ControllerUnregister, VoterAdd, VoterRemove, FeatureUpdate, ClientMetricsConfig, MetadataExport,
     ];
 
     /// <summary>True if the filter is empty, the action itself, or its first part, such as <c>topic</c>.</summary>

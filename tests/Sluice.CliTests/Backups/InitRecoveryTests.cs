@@ -34,6 +34,7 @@ public sealed class InitRecoveryTests : IDisposable
 
         Assert.Equal("coffee", Ask("consume", "orders", "-n", "1").Trim());
         Assert.Contains("orders", Ask("audit"), StringComparison.Ordinal);
+        Assert.Contains("User:admin", Ask("audit", "--action", "metadata.export"), StringComparison.Ordinal);
         Ask("cluster", "add", $"127.0.0.1:{ServerProperties.FreePort()}", "--dir", cluster);
         Ask("backup", "create", backups);
         Assert.NotEqual(lostId, folder.ClusterId);

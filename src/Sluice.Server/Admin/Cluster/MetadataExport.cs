@@ -1,8 +1,10 @@
 using Sluice.Metadata.Acls;
+using Sluice.Metadata.Audit;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Snapshots;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
@@ -20,8 +22,9 @@ internal static class MetadataExport
     {
         bool isEncrypted = context.Listener.Security?.Tls is not null;
         ErrorCode error = Admit(isEncrypted, view.Authorizer?.Authorizer, view.Image.Security.Rules, context.Connection.Caller);
+        Auditor? auditor = view.Audit is { } trail ? new(trail, context.Connection.Caller, context.ClientId) : null;
         if (error != ErrorCode.None) context.Respond(new DescribeClusterResponse { ErrorCode = (short)error });
-        else if (!new PooledSteps(context, pool, Write(view)).TryBegin()) context.Close(CloseReason.TooManyWaiting);
+        else if (!new PooledSteps(context, pool, Write(view, auditor)).TryBegin()) context.Close(CloseReason.TooManyWaiting);
     }
 
     /// <summary>Controllers demand ClusterAction for the same data. <c>allow.everyone.if.no.acl.found</c> doesn't count here.</summary>
@@ -34,11 +37,12 @@ internal static class MetadataExport
         return grants.Allows(AclOperation.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed;
     }
 
-    private static IEnumerable<IMessage?> Write(BrokerView view)
+    private static IEnumerable<IMessage?> Write(BrokerView view, Auditor? auditor)
     {
         using var snapshot = new MemoryStream();
         foreach (byte[] batch in SnapshotFormat.Write(new SnapshotContent(0, null, [.. ImageWriter.Write(view.Image)]), 0, 0))
             snapshot.Write(batch);
+        auditor?.Record(AuditActions.MetadataExport, view.ClusterId, ("offset", null, $"{view.Image.Provenance.Offset}"));
         yield return new DescribeClusterResponse
         {
             ClusterId = view.ClusterId, Metadata = snapshot.ToArray(), MetadataEndOffset = view.Image.Provenance.Offset + 1,
