@@ -42,7 +42,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _directories = directories;
         _security = new NodeSecurity(settings, seams, directories.ClusterId);
         _view = new PublishedView(BrokerView.AtStart(settings, seams, directories.ClusterId, OnFault));
-        Metadata = NodeMetadata.Open(settings, seams, directories, _security, clientResponses: null, _view.Current.Audit, OnFault);
+        Metadata = NodeMetadata.Open(settings, seams, directories, _security, clientResponses: null, _view, OnFault);
         Metadata.AddPublisher(this);
         _vitals = NodeMetadata.CreateVitals(seams, directories, _security, _view, Metadata, fetches: new(), OnFault);
         _network = new ControllerNetwork(

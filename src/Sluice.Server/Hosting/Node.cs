@@ -187,12 +187,7 @@ public sealed class Node : INode
         _parts.StartServing();
 
         // These do not start earlier, because leaderships would have to wait for their work on the logs.
-        _parts.Housekeeping.Start();
-        _parts.Cleaner.Start();
-        _parts.Mover.Start();
-        _parts.Traffic.Start(_parts.Housekeeping.Lane);
-        _parts.Scrubber.Start();
-        _parts.Tiering?.Start();
+        NodeBackground.Start(_parts);
 
         foreach (ListenerEndpoint endpoint in _settings.Listeners.Listeners)
         {

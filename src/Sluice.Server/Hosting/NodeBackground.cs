@@ -1,3 +1,4 @@
+using Sluice.Server.Balancing;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Background;
 using Sluice.Server.Replicas.Followers;
@@ -7,7 +8,7 @@ using Sluice.Server.Settings;
 
 namespace Sluice.Server.Hosting;
 
-/// <summary>Creates the parts that work on the logs in the background.</summary>
+/// <summary>Creates and starts the parts that work on the logs in the background.</summary>
 internal static class NodeBackground
 {
     /// <summary>Creates the part that runs the regular tasks.</summary>
@@ -56,4 +57,16 @@ internal static class NodeBackground
         Delete = parts.Housekeeping.Delete,
         Log = seams.Loggers.Logs,
     }, events.OnLaneFailed);
+
+    public static BalanceAgent CreateBalance(NodeParts parts) => new(parts.View, parts.Housekeeping.Spaces, parts.Traffic, parts.Mover);
+
+    public static void Start(NodeParts parts)
+    {
+        parts.Housekeeping.Start();
+        parts.Cleaner.Start();
+        parts.Mover.Start();
+        parts.Traffic.Start(parts.Housekeeping.Lane);
+        parts.Scrubber.Start();
+        parts.Tiering?.Start();
+    }
 }

@@ -8,6 +8,7 @@ using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
+using Sluice.Server.Shares;
 using Sluice.Server.Shares.States;
 using Sluice.Server.Transactions;
 
@@ -64,4 +65,7 @@ internal static class NodeCoordinators
             RequestTimeoutMs = settings.Int("request.timeout.ms"),
             Security = parts.Security.ToBrokers,
         });
+
+    public static ShareDelivery CreateSharing(NodeSeams seams, NodeParts parts) =>
+        new(parts.View, seams.Memory.ShareSessions, seams.Memory.ShareRequests, seams.Memory.DeadLetters, parts.TopicCreation);
 }

@@ -2,7 +2,6 @@ using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Replication.Raft;
-using Sluice.Server.Audit;
 using Sluice.Server.Network.Authentication;
 using Sluice.Server.Quorum;
 using Sluice.Server.Replicas;
@@ -18,7 +17,7 @@ internal static class NodeMetadata
 {
     public static MetadataDriver Open(
         BrokerSettings settings, NodeSeams seams, LogDirectories directories, NodeSecurity security, Lane? clientResponses,
-        AuditTrail? audit, Action<Lane, Exception> fault)
+        PublishedView view, Action<Lane, Exception> fault)
     {
         MetadataDriver? driver = null;
         driver = MetadataDriver.Open(new MetadataServices
@@ -36,7 +35,7 @@ internal static class NodeMetadata
             RequestMemory = seams.Memory.ControllerRequests,
             Random = seams.Random,
             Standing = seams.Standing,
-            Audit = audit,
+            Audit = view.Current.Audit,
             ClientResponses = clientResponses,
             Log = seams.Loggers.Metadata,
             OnFailed = failure => fault(driver!.Lane, failure),

@@ -47,7 +47,7 @@ internal sealed class NodeParts
         Cleaner = NodeBackground.CreateCleaner(seams, events, this);
         Mover = NodeBackground.CreateMover(seams, events, this);
         Traffic = new TrafficMeter(View);
-        Balance = new BalanceAgent(View, Housekeeping.Spaces, Traffic, Mover);
+        Balance = NodeBackground.CreateBalance(this);
         Scrubber = new Scrubber(seams, View, directories.Data, events.OnLaneFailed);
         Groups = NodeCoordinators.CreateGroups(settings, seams, View, RequestFlush, events.OnLaneFailed);
         Partitions = NodeReplicas.CreateServices(settings, seams, this);
@@ -55,7 +55,7 @@ internal sealed class NodeParts
         Fetchers = new ReplicaFetchers(peers);
         Repairs = NodeBackground.CreateRepairs(peers, seams, events, this);
         Replicas = NodeReplicas.Create(settings, seams, directories, events, this);
-        Metadata = NodeMetadata.Open(settings, seams, directories, Security, Replicas.Lane, View.Current.Audit, events.OnLaneFailed);
+        Metadata = NodeMetadata.Open(settings, seams, directories, Security, Replicas.Lane, View, events.OnLaneFailed);
         Vitals = NodeMetadata.CreateVitals(seams, directories, Security, View, Metadata, peers.Watch, events.OnLaneFailed);
         Lifecycle = NodeReplicas.CreateLifecycle(settings, seams, directories, this);
         DirectoryReports = new DirectoryReports(Metadata, Lifecycle, settings.NodeId);
@@ -64,7 +64,7 @@ internal sealed class NodeParts
         TopicCreation = new AutoTopicCreation(Metadata, settings, seams.Loggers.Server);
         ShareStates = NodeCoordinators.CreateShareStates(settings, seams, this);
         Groups.ChangeShareStates = ShareStates.Change;
-        Sharing = new ShareDelivery(View, seams.Memory.ShareSessions, seams.Memory.ShareRequests, seams.Memory.DeadLetters, TopicCreation);
+        Sharing = NodeCoordinators.CreateSharing(seams, this);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
         Ends = NodeCoordinators.CreateEndRequests(settings, seams, this);
         if (settings.IsController)

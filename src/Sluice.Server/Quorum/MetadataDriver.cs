@@ -5,9 +5,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
-using Sluice.Protocol.Messages;
 using Sluice.Replication.Raft;
-using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum.Controllers;
 using Sluice.Server.Runtime;
@@ -61,8 +59,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         var addresses = new QuorumAddresses(services.Settings, () => node.Membership.Voters);
         if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses, Counters));
         _remote = new RemoteController(services, Lane, node, addresses, Decide);
-        if (services.Audit is { } audit)
-            audit.Exchange = new AuditExchange(audit, Lane, () => node.LeaderId == services.Settings.NodeId, _remote.ConnectForAudit);
+        services.Audit?.Exchange = _remote.CreateAuditExchange(services.Audit);
         _watch = new QuorumWatch(services, _raft, addresses);
         _committed.Add(_admission = new MetadataAdmission(services));
     }
@@ -322,8 +319,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     private bool TryAppend(ActiveController active, PreparedDecision decision)
     {
         if (!active.TryAppend(decision, Lane)) return false;
-        UncleanElections += decision.Batches.Sum(static batch => batch.Records.Count(static record =>
-            record.Message is PartitionChangeRecord change && ClusterChanges.IsUncleanElection(change)));
+        UncleanElections += decision.CountUncleanElections();
         return true;
     }
 

@@ -1,4 +1,5 @@
 using Sluice.Metadata.Controller;
+using Sluice.Protocol.Messages;
 
 namespace Sluice.Server.Quorum.Controllers;
 
@@ -13,4 +14,7 @@ internal sealed record PreparedDecision(IReadOnlyList<byte[]> Encoded, IReadOnly
 {
     /// <summary>The lines to log when the records are committed.</summary>
     public IReadOnlyList<string> Changes { get; init; } = [];
+
+    public int CountUncleanElections() => Batches.Sum(static batch => batch.Records.Count(static record =>
+        record.Message is PartitionChangeRecord change && ClusterChanges.IsUncleanElection(change)));
 }

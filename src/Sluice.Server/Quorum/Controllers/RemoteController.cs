@@ -101,8 +101,11 @@ internal sealed class RemoteController
         _services.Audit?.Exchange?.Stop();
     }
 
+    public AuditExchange CreateAuditExchange(AuditTrail trail) =>
+        new(trail, _lane, isActive: () => _raft.LeaderId == _services.Settings.NodeId, ConnectForAudit);
+
     /// <summary>Returns the audit log's own connection to the active controller, or null if no other node is known to be that.</summary>
-    public PeerConnection? ConnectForAudit()
+    private PeerConnection? ConnectForAudit()
     {
         int leader = _raft.LeaderId;
         if (leader < 0 || leader == _services.Settings.NodeId || _services.Transport is not { } transport) return null;

@@ -172,7 +172,7 @@ internal sealed partial class Partition
         {
             var wake = new WakeList();
             IsrProposal? proposal = BeginLeading(log, localId, assignment, roleChange, current.Now, wake);
-            if (_leader is not null && !TryEndRestoredTransactions(log, current, wake))
+            if (_leader is not null && !RestoredTransactions.TryEnd(this, log, current, wake))
                 LeadLater(localId, assignment, roleChange, lane, wake);
             wake.PostAll();
             Propose(proposal);
