@@ -56,11 +56,11 @@ internal sealed class AssignedPartition
     /// <summary>The committed offset has to be found first.</summary>
     public bool NeedsCommitted { get; private set; }
 
-    /// <summary>
-    /// The topic was created again while this consumer had the partition, so all its records are new. If there is a committed offset, this
-    /// consumer was late to commit it for the old topic.
-    /// </summary>
-    public bool IsOfNewTopic { get; set; }
+    /// <summary>Another topic took the name while this consumer had the partition. Without a committed offset, all of it is new.</summary>
+    public bool IsOfNewTopic => StaleCommits is not null;
+
+    /// <summary>Committed offsets that don't count, because this consumer may have been late to commit them for the old topic.</summary>
+    public (long First, long Last)? StaleCommits { get; set; }
 
     /// <summary>The application is still told about the partition, and may seek. Nothing is asked for until then.</summary>
     public bool IsHeld { get; set; }
@@ -159,6 +159,8 @@ internal sealed class AssignedPartition
 
     /// <summary>The application has got everything that was fetched, and is done with it.</summary>
     public bool IsDone => FetchedCount == 0 && Processed >= Position;
+
+    public bool IsStaleCommit(long offset) => StaleCommits is { } stale && offset >= stale.First && offset <= stale.Last;
 
     /// <summary>Sets where to begin. The application must have no records of this object.</summary>
     public void Start(Offset offset, int lastEpoch = -1)

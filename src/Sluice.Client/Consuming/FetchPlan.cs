@@ -91,7 +91,7 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
         if (IsOfDeletedTopic(partition))
         {
             if (!partition.IsTopicConfirmed) CorrectTopicId(partition);
-            else if (partition.IsDone) StartAgain(partition);
+            else if (partition.IsDone) StartAgain(partition, leader);
             else WaitsForApplication = true;
             return;
         }
@@ -135,13 +135,17 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
         Add(partition);
     }
 
-    private void StartAgain(AssignedPartition partition)
+    private void StartAgain(AssignedPartition partition, PartitionView leader)
     {
+        // A restored topic, which is never in leader epoch 0, comes with the group's own offsets.
+        long committed = partition.Committed?.Offset.Value ?? 0;
+        partition.StaleCommits = leader.LeaderEpoch > 0
+            ? (Math.Min(committed, partition.Position), Math.Max(committed, partition.Position))
+            : (0, long.MaxValue);
         partition.TopicId = Uuid.Zero;
         partition.ServedUnder = null;
         partition.Committed = null;
         partition.Start(Offset.Stored);
-        partition.IsOfNewTopic = true;
         Committed.Add(partition);
     }
 

@@ -150,14 +150,16 @@ internal sealed class Fetcher : IAsyncDisposable
                 ? new Dictionary<TopicPartition, TopicPartitionOffset>()
                 : await _committed([.. partitions.Select(static one => one.Id)], _disposal.Token).Stay();
             long? FindReset(AssignedPartition partition) => OffsetReset.FindTimestamp(_settings, partition.Id.Topic, _runtime.Time);
+            bool TryFindCommitted(AssignedPartition partition, out TopicPartitionOffset position) =>
+                committed.TryGetValue(partition.Id, out position) && !partition.IsStaleCommit(position.Offset.Value);
             foreach (AssignedPartition partition in partitions)
             {
-                if (partition.IsOfNewTopic && FindReset(partition) is not null)
+                if (partition.IsOfNewTopic && !TryFindCommitted(partition, out _) && FindReset(partition) is not null)
                     _runtime.CreateLogger("Sluice.Consumer").TopicWasReplaced(partition.Id);
             }
             End(partitions, partition =>
             {
-                if (!partition.IsOfNewTopic && committed.TryGetValue(partition.Id, out TopicPartitionOffset position))
+                if (TryFindCommitted(partition, out TopicPartitionOffset position))
                 {
                     partition.Start(position.Offset, position.LeaderEpoch);
                     partition.Committed = position;

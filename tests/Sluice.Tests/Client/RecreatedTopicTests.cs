@@ -54,6 +54,27 @@ public sealed class RecreatedTopicTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task A_consumer_of_the_new_topic_goes_on_at_its_committed_offset_when_the_old_one_is_restored(GroupProtocol protocol)
+    {
+        await _kafka.Admin.AlterConfigAsync(
+            ConfigTarget.AllBrokers, [ConfigChange.Set("sluice.deleted.topic.retention.ms", "3600000")], cancellationToken: Token);
+        await using IConsumer<string, string> consumer = await ReadOldTopicAsync(protocol);
+        await consumer.CommitAsync(Token);
+        await RecreateAsync();
+        DeletedTopic old = Assert.Single((await _kafka.Admin.ListDeletedTopicsAsync(Token)).Topics);
+        await WriteAsync("new", 1);
+        Assert.Equal("new0", (await consumer.ConsumeOneAsync(TimeSpan.FromMinutes(1), Token))?.Value);
+
+        await _kafka.Admin.DeleteTopicAsync(_topic, Token);
+        await _kafka.Admin.RestoreTopicAsync(old.Id, _topic, cancellationToken: Token);
+
+        await WriteAsync("later", 1);
+        Assert.Equal("later0", (await consumer.ConsumeOneAsync(TimeSpan.FromMinutes(1), Token))?.Value);
+    }
+
+    [Theory]
     [InlineData(-2, "new0")] // the beginning
     [InlineData(1, "new1")]
     public async Task A_new_consumer_begins_where_it_was_told_although_its_client_knows_only_the_old_topic(long start, string first)
