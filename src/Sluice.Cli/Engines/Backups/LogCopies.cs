@@ -73,7 +73,11 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
     private static bool HasRecords(FetchResponse response) =>
         response.Responses.Exists(static topic => topic.Partitions.Exists(static one => one.Records is { Length: > 0 }));
 
-    private bool Covers(TopicImage topic) => _logs.ContainsKey((topic.Id, topic.Partitions.Length - 1));
+    private bool Covers(TopicImage topic) => FindLog(topic, topic.Partitions.Length - 1) is not null;
+
+    /// <summary>A deleted topic can be restored under another name. Offsets are listed by name, so it needs a new copy then.</summary>
+    private LogCopy? FindLog(TopicImage topic, int partition) =>
+        _logs.GetValueOrDefault((topic.Id, partition)) is { } log && log.Partition.Topic == topic.Name ? log : null;
 
     private PartitionImage FindState(LogCopy log) => _image.Topics.Partition(log.TopicId, log.Partition.Partition)!;
 
@@ -90,7 +94,7 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
         {
             for (int i = 0; i < topic.Partitions.Length; i++)
             {
-                if (!_logs.TryGetValue((topic.Id, i), out LogCopy? log))
+                if (FindLog(topic, i) is not { } log)
                 {
                     (bool isCompacted, bool mayLackEnd) = kinds.GetValueOrDefault(topic.Name);
                     log = new LogCopy(folder, new TopicPartition(topic.Name, i), topic.Id, isCompacted) { MayLackEnd = mayLackEnd };
