@@ -127,11 +127,11 @@ internal sealed class RestoreSimulation : WorkloadSimulation
         bool wasGivenUp = World.Cluster.Log.Lines.Any(static line =>
             line.Contains("are given up", StringComparison.Ordinal) || line.Contains("could not be kept", StringComparison.Ordinal));
         World.Tally.Count(Counter.RefusedRestores);
-        _wasRefused = wasGivenUp || _plan.Losses == LossRule.UnflushedOnOne;
+        _wasRefused = wasGivenUp || (_plan.Losses == LossRule.UnflushedOnOne && World.Tally.Has(FaultKind.PowerCut));
         if (_wasRefused) return;
 
         // Without a boot id, a broker can't tell the end of its process from a power cut.
-        bool isInDoubt = admin.WasOffline || (World.Cluster.Options.HasWindowsRules && _plan.Losses == LossRule.Nothing);
+        bool isInDoubt = admin.WasOffline || (World.Cluster.Options.HasWindowsRules && _plan.Losses != LossRule.Unflushed);
         if (!isInDoubt) throw new ViolationException("needless-refusal", admin.Loss!);
 
         // The controller can't know that no record is lost, but this run does. So the best logs must pass all checks.

@@ -24,6 +24,8 @@ internal sealed class Tally
 
     public void Count(FaultKind fault) => FaultCounts[((int)fault * Phases.Length) + (int)Phase]++;
 
+    public bool Has(FaultKind fault) => FaultCounts.AsSpan((int)fault * Phases.Length, Phases.Length).ContainsAnyExcept(0L);
+
     public void Add(Tally other)
     {
         for (int i = 0; i < Counts.Length; i++) Counts[i] += other.Counts[i];

@@ -111,7 +111,7 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
         int? ledgerBefore = FindRestoreEpoch(to);
         Ask<TResponse>(to, key, (short)version, request, response =>
         {
-            // A deleted topic has no committed offsets. A real consumer would not ask for them, because it has no such partition.
+            // A deleted topic has no committed offsets. A group member would not ask for them, because it has no such partition.
             bool wasDeleted = ledgerBefore is null || ledgerBefore != FindRestoreEpoch(to);
             if (key == ApiKey.OffsetFetch && model.Plan.MayLackLedger && wasDeleted) return;
             var error = (ErrorCode)read(response);
