@@ -31,6 +31,9 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>Nothing is fetched before this time, because the last fetch failed.</summary>
     public Instant RetryAt { get; set; }
 
+    /// <summary>The last pause in this epoch because one of both brokers lacked metadata, or 0.</summary>
+    public int MetadataPauseMs { get; set; }
+
     /// <summary>True if the leader has the partition in the fetch session.</summary>
     public bool IsInSession { get; set; }
 

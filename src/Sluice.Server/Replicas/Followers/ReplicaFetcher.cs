@@ -68,7 +68,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         {
             if (known.LeaderEpoch == leaderEpoch) return;
             known.LeaderEpoch = leaderEpoch;
-            known.RetryAt = default;
+            (known.RetryAt, known.MetadataPauseMs) = (default, 0);
             if (known.IsBusy) return;
         }
         else
@@ -107,9 +107,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
     private void Join(FollowedPartition followed)
     {
         _pendingWrites++;
-
-        // Producers can't wait until a long fetch for other partitions ends. The leader serves one fetch of a connection at a time.
-        if (_isFetching && _session.HasLongWait && _connection is { } busy) Connect(busy.Host, busy.Port);
+        InterruptWait(followed);
         FetchWhenFlushed(followed);
     }
 
@@ -146,6 +144,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         _connection?.Close();
         _connection = null;
         if (_timer is not null) lane.Disarm(_timer);
+        if (_interruption is not null) lane.Disarm(_interruption);
     }
 
     private static (Uuid, int) KeyOf(Partition partition) => (partition.TopicId, partition.Name.Partition);
@@ -177,13 +176,8 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
             return;
         }
 
-        // Each request of an AuxStateBuilder waits behind a fetch. If that takes too long, the leader deletes its next local segment
-        // meanwhile, and the follower has to begin again. A partition that is handed over waits behind a fetch, too.
-        _awaited.RemoveAll(static followed => !followed.IsBusy);
-        if (_awaited.Count > 0) request.MaxWaitMs = Math.Min(request.MaxWaitMs, MetadataRetryMs);
-
-        // After a failure, a quick response shows that the leader is reached again.
-        if (_slot.IsWaiting) request.MaxWaitMs = Math.Min(request.MaxWaitMs, MetadataRetryMs);
+        request.MaxWaitMs = Math.Min(request.MaxWaitMs, FindLongestWaitMs());
+        OnFetchSent(connection, request.MaxWaitMs);
         _slot.Begin(connection, request.MaxWaitMs);
         int nodeId = services.Settings.NodeId;
         request.ReplicaId = nodeId;
@@ -306,7 +300,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
                 break;
             case ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch or ErrorCode.NotLeaderOrFollower
                 or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition:
-                RetryLater(followed, MetadataRetryMs);
+                RetryForMetadata(followed);
                 break;
             default:
                 _failures.OnPartitionFailed(followed.Partition.Name, fetched.Error, lane.Now);
@@ -388,6 +382,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         followed.IsBusy = false;
         _pendingWrites--;
         if (error == ErrorCode.None) IncludeInNextFetch(followed);
+        else if (error == ErrorCode.NotLeaderOrFollower) RetryForMetadata(followed); // the epoch has changed during the write
         else RetryLater(followed, _settings.BackoffMs);
         Fetch();
     }
@@ -420,6 +415,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
     /// <summary>Removes the end of the log, where the leader has other records.</summary>
     private void Truncate(FollowedPartition followed, EpochEnd diverging)
     {
+        _awaited.Add(followed);
         int epoch = followed.LeaderEpoch;
         TruncateAndCheckpoint(followed, nowMs => followed.Partition.TruncateToCommon(diverging, epoch, nowMs, services.Log));
     }
