@@ -5,6 +5,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Replication.Moves;
 using Sluice.Server.Network;
+using Sluice.Server.Network.Quotas;
 
 namespace Sluice.Server.Replicas.Followers;
 
@@ -78,20 +79,22 @@ internal sealed class MoveLink(TimeProvider time, ReplicaFetcher successor)
         if (bytes > 0 && _sentAt is { } sentAt) Pacer.OnFetched(bytes, sentAt, Clock.Now(time));
     }
 
-    /// <summary>Call it after each fetch, also after a timeout. A larger window would not help against a throttle or a full disk.</summary>
+    /// <summary>Call it after each fetch, also after a timeout. No window helps against an exceeded throttle or a full disk.</summary>
     public void CheckProgress(IEnumerable<FollowedPartition> moving)
     {
         long lag = 0;
         int unknown = 0;
+        ReplicationThrottle? throttle = null;
         foreach (FollowedPartition followed in moving)
         {
-            if (followed.Partition is not { FollowerThrottle: null, LacksSpace: false } partition) continue;
+            if (followed.Partition is not { LacksSpace: false } partition) continue;
+            throttle ??= partition.FollowerThrottle;
             lag += partition.Lag;
             if (partition.Lag == 0) unknown++;
         }
 
         // A replica learns its lag with its first response. That rise is no loss, but a response that never comes is.
-        if (unknown != _unknownLags) Pacer.OnReplicasChanged();
+        if (unknown != _unknownLags || throttle?.GetThrottleMs() > 0) Pacer.OnReplicasChanged();
         _unknownLags = unknown;
         Pacer.OnLag(lag + unknown, Clock.Now(time));
     }

@@ -2,6 +2,7 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Metrics;
+using Sluice.Server.Replicas.Followers;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Stepped;
 using Xunit;
@@ -132,6 +133,28 @@ public sealed class ReplicationThrottleTests
         Assert.True(_cluster.RunUntil(() => State(Topic).Isr.Length == 2));
         Assert.Equal(0, client.Produce(Topic, 0, Batches.Of("a")).ErrorCode);
         Assert.Equal(before, Read(leader).FetchSessions.Sessions);
+    }
+
+    [Theory]
+    [InlineData("50000000", 2)]
+    [InlineData("1", 1)]
+    public void A_move_that_gains_nothing_gets_a_larger_window_unless_its_throttle_is_the_cause(string rate, int factor)
+    {
+        (int leader, int added) = CreateFilledTopic(Topic);
+        SteppedClient client = Member(leader).Connect();
+        client.AlterBrokers(("follower.replication.throttled.rate", rate));
+        client.AlterTopic(Topic, ("follower.replication.throttled.replicas", "*"));
+        AddReplica(Topic, leader, added);
+        Assert.True(_cluster.RunUntil(() => Replica(Topic, added) is { Lag: > 0 }));
+        FollowedPartition[] moving = [new(Replica(Topic, added)!, leaderEpoch: 0)];
+        var link = new MoveLink(_cluster.Time, successor: null!);
+        int before = link.Pacer.WindowBytes;
+
+        link.CheckProgress(moving);
+        _cluster.Time.AdvanceMs(10_000);
+        link.CheckProgress(moving);
+
+        Assert.Equal(factor * before, link.Pacer.WindowBytes);
     }
 
     /// <summary>Creates a topic with one replica and a megabyte of records. Returns its leader, and a broker without a replica.</summary>
