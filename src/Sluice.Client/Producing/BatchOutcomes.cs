@@ -63,6 +63,8 @@ internal sealed class BatchOutcomes(
         }
         if (error.IsRetriable && code is not (ErrorCode.NotEnoughReplicas or ErrorCode.ConcurrentTransactions))
             metadata.RefreshInBackground(batch.Partition.Topic);
+        if (batch.Attempts == 0 && response.CurrentLeader is { LeaderId: >= 0 } leader && leader.LeaderEpoch > batch.LeaderEpoch)
+            batch.LeaderHint = new PartitionView(leader.LeaderId, leader.LeaderEpoch);
         RepeatOrGiveUp(batch, error);
     }
 
@@ -70,6 +72,7 @@ internal sealed class BatchOutcomes(
     /// <param name="wasSent">True if the broker may have got the batch.</param>
     public void OnFailure(ProducerBatch batch, KafkaException failure, bool wasSent)
     {
+        batch.LeaderHint = null;
         metadata.RefreshInBackground(batch.Partition.Topic);
         if (!wasSent && (failure.IsRetriable || WaitsForLogin(failure.Error)))
         {
@@ -183,7 +186,7 @@ internal sealed class BatchOutcomes(
         batch.LastError = error;
         batch.Attempts++;
         if (int.IsPow2(batch.Attempts)) _log.SendingAgain(batch.Partition.Topic, batch.Partition.Index, batch.Attempts, error.Reason);
-        batch.NotBefore = runtime.Uptime + settings.Retry.After(batch.Attempts);
+        batch.NotBefore = runtime.Uptime + settings.Retry.After(batch.LeaderHint is null ? batch.Attempts : batch.Attempts - 1);
         batch.Partition.Repeat(batch);
     }
 }

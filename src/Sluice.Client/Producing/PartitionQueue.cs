@@ -1,4 +1,5 @@
 using Sluice.Configuration;
+using Sluice.Metadata;
 
 namespace Sluice.Producing;
 
@@ -92,6 +93,12 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
             if (_full.Count > 0 || (isHurried && _open is not null)) return TimeSpan.Zero;
             return _open?.OpenedAt + settings.Linger;
         }
+    }
+
+    /// <summary>Returns the leader to which a broker has referred the next batch, or null.</summary>
+    public PartitionView? FindLeaderHint()
+    {
+        lock (_lock) return _failed is [{ Attempts: 1 } next, ..] ? next.LeaderHint : null;
     }
 
     /// <summary>Takes the next batch, which must be due, if it has at most this size. The batch then has its sequence number.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Numerics;
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
+using Sluice.Metadata;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Records;
 
@@ -51,6 +52,12 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
 
     /// <summary>The batch must not be sent before this time, because it has just failed.</summary>
     public TimeSpan NotBefore { get; set; }
+
+    /// <summary>The epoch of the leader to which the batch was last sent.</summary>
+    public int LeaderEpoch { get; set; }
+
+    /// <summary>The newer leader that the response to the first attempt has named (KIP-951). It gets the second one at once.</summary>
+    public PartitionView? LeaderHint { get; set; }
 
     /// <summary>Why the last attempt failed, or null.</summary>
     public Error? LastError { get; set; }

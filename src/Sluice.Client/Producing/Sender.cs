@@ -210,7 +210,10 @@ internal sealed class Sender : IAsyncDisposable
         TopicQueues topic = _records.Find(partition.Topic)!;
         topic.LastUse = now;
         IReadOnlyList<PartitionView> partitions = topic.Topic.Partitions;
-        int leader = partition.Index < partitions.Count ? partitions[partition.Index].LeaderId : -1; // the topic may have been replaced
+        // The topic may have been replaced by a smaller one.
+        (int leader, int epoch, _) = partition.Index < partitions.Count ? partitions[partition.Index] : new PartitionView(-1, -1);
+        if (partition.FindLeaderHint() is { } hint && hint.LeaderEpoch > epoch && view.Brokers.ContainsKey(hint.LeaderId))
+            (leader, epoch, _) = hint;
         if (leader < 0 || !view.Brokers.ContainsKey(leader))
         {
             _metadata.RefreshInBackground(partition.Topic);
@@ -222,7 +225,11 @@ internal sealed class Sender : IAsyncDisposable
             _brokers[leader] = broker;
         }
         if (broker.MutedUntil > now) return broker.MutedUntil;
-        if (broker.CanTake && partition.TryTake(identity, leader, broker.RoomFor(partition.Topic)) is { } batch) broker.Add(batch);
+        if (broker.CanTake && partition.TryTake(identity, leader, broker.RoomFor(partition.Topic)) is { } batch)
+        {
+            batch.LeaderEpoch = epoch;
+            broker.Add(batch);
+        }
         return TimeSpan.MaxValue;
     }
 
