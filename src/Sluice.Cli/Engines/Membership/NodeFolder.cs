@@ -75,7 +75,9 @@ internal sealed class NodeFolder(string path)
         if (!$",{voters}".Contains($",{nodeId}@", StringComparison.Ordinal)) return ReadJoining();
         return ReadJoining() with
         {
-            NoInitialControllers = false, InitialControllers = voters, ScramUsers = [Files.ReadSetting(FoundingName, UserKey)],
+            NoInitialControllers = false,
+            InitialControllers = voters,
+            ScramUsers = [Files.ReadSetting(FoundingName, UserKey)],
         };
     }
 
