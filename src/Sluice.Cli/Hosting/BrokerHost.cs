@@ -26,14 +26,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
         List<ListenerEndpoint> agents = ExporterAgent.FindListeners(Environment.GetEnvironmentVariable);
         PoolThreads.Create();
         using var scheduler = new ThreadScheduler(TimeProvider.System);
-        var seams = new NodeSeams(Machine.Disk(settings), Machine.Transport(settings), scheduler, new SystemRandom(),
-            new NodeLoggers(new LineLogger(output), logLevel))
-        {
-            Descriptors = Machine.Descriptors(settings, hasAgent: agents.Count > 0),
-            Heap = new ProcessHeap(),
-            Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
-            OpenCloudStore = Machine.OpenCloudStore,
-        };
+        NodeSeams seams = CreateSeams(settings, scheduler, hasAgent: agents.Count > 0);
         using var console = new ConsoleHost(settings, seams.Log);
         using var registry = new RegistryHost(settings, seams.Log);
         INode node = INode.Open(settings, seams with { Schemas = registry.Schemas });
@@ -83,6 +76,16 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
         scheduler.StopPatienceMs = failed ? 0 : 500;
         return !failed;
     }
+
+    private NodeSeams CreateSeams(BrokerSettings settings, ThreadScheduler scheduler, bool hasAgent) =>
+        new(Machine.Disk(settings), Machine.Transport(settings), scheduler, new SystemRandom(),
+            new NodeLoggers(new LineLogger(output), logLevel))
+        {
+            Descriptors = Machine.Descriptors(settings, hasAgent),
+            Heap = new ProcessHeap(),
+            Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
+            OpenCloudStore = Machine.OpenCloudStore,
+        };
 
     private void WarnOfJmx(IReadOnlyList<string> addresses)
     {
