@@ -58,13 +58,13 @@ public sealed class FailedLoginTests
 
     [Theory]
     [InlineData(-1, "has expired")]
-    [InlineData(13, "expires in")]
-    [InlineData(15, "is valid for 14 more days")]
-    public void The_doctor_warns_two_weeks_before_a_certificate_expires(int days, string expected)
+    [InlineData(27, "expires in")]
+    [InlineData(29, "is valid for 28 more days")]
+    public void The_doctor_warns_four_weeks_before_a_certificate_expires(int days, string expected)
     {
         var certificate = new CertificateDescription("CN=a", "CN=b", DateTimeOffset.UtcNow.AddDays(days).AddHours(-1));
         Finding finding = SecurityFindings.JudgeCertificate(certificate, "broker 1");
-        Assert.Equal(days > 14 ? Verdict.Ok : Verdict.Warning, finding.Verdict);
+        Assert.Equal(days > 28 ? Verdict.Ok : Verdict.Warning, finding.Verdict);
         Assert.Contains(expected, finding.Message, StringComparison.Ordinal);
     }
 
