@@ -89,7 +89,7 @@ public sealed class FullDiskTests
         const int FreeBytes = 30_000;
         SteppedNode node = SteppedNode.Running(
             options: SteppedOptions.With(("metadata.log.max.snapshot.interval.ms", "10000"), ("sluice.log.reserve.bytes", "0")));
-        string longValue = string.Join(',', Enumerable.Repeat("0:1", 8_000));
+        string longValue = string.Join(',', Enumerable.Repeat("0:1", 7_900));
         node.Connect().CreateTopic(
             "t", 1, ("leader.replication.throttled.replicas", longValue), ("follower.replication.throttled.replicas", longValue));
         node.Disk.CapacityBytes = node.Disk.UsedBytes + FreeBytes;
