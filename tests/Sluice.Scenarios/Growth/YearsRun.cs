@@ -74,7 +74,7 @@ internal sealed class YearsRun(Machines machines, string backups)
         machines.Run("health", "--exit-when-healthy");
 
         // The topics were created on a machine that is gone.
-        Assert.Contains(_orders.Name, machines.Type("audit", "--topic", _orders.Name), StringComparison.Ordinal);
+        Assert.Contains("topic.create", machines.Type("audit", "--topic", _orders.Name), StringComparison.Ordinal);
     }
 
     private Task LoseZoneAsync(KafkaClient kafka, int[] lost)
