@@ -60,7 +60,7 @@ internal sealed class TopicDelete : FriendlyCommand
             if (byName[topic.Name].FirstOrDefault(kept => kept.Id == topic.Id) is not { } kept) continue;
             string id = byName[topic.Name].Skip(1).Any() ? $" --id {kept.Id}" : "";
             string time = HumanText.FormatDuration(kept.KeptUntil - kept.DeletedAt);
-            run.Say($"To undo this within {time}: sluice topic restore {kept.Name}{id}");
+            run.Say($"To undo this within {time}, while the disks have room: sluice topic restore {kept.Name}{id}");
         }
     }
 
