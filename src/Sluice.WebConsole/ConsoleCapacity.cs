@@ -23,6 +23,8 @@ internal sealed record ConsoleCapacity(int Users)
 
     public int Sockets => 2 * Users;
 
+    public int Subscriptions => 8 * Users;
+
     public int BrokerConnections => BrokerConnectionsPerUser * Users;
 
     public int Descriptors => DescriptorsPerUser * Users;

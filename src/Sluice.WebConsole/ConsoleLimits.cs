@@ -5,7 +5,6 @@ internal static class ConsoleLimits
 {
     public const int Calls = 12;
     public const int Downloads = 3;
-    public const int Subscriptions = 128;
     public const int SubscriptionsPerSocket = 16;
     public const int Arguments = 32;
     public const int ArgumentBytes = 64 * 1024;

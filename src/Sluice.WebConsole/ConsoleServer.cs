@@ -15,7 +15,7 @@ public sealed class ConsoleServer : IAsyncDisposable
 
     private ConsoleServer(ConsoleOptions options)
     {
-        Usage = new ConsoleUsage { SocketSlots = new(options.Capacity.Sockets) };
+        Usage = new ConsoleUsage { SocketSlots = new(options.Capacity.Sockets), SubscriptionSlots = new(options.Capacity.Subscriptions) };
         _server = new WebServer(options.Capacity.Connections);
         _sessions = new SessionStore(options, Usage);
         _gate = new RequestGate(options, _sessions, Usage);

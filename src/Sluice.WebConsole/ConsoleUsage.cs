@@ -24,7 +24,7 @@ public sealed class ConsoleUsage
 
     internal Slots SocketSlots { get; init; } = new(ConsoleCapacity.Min.Sockets);
 
-    internal Slots SubscriptionSlots { get; } = new(ConsoleLimits.Subscriptions);
+    internal Slots SubscriptionSlots { get; init; } = new(ConsoleCapacity.Min.Subscriptions);
 
     internal void OnCalled(TimeSpan time)
     {

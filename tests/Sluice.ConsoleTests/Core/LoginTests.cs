@@ -200,6 +200,7 @@ public sealed class LoginTests
     {
         var capacity = ConsoleCapacity.For(heapMiB << 20, descriptors);
         Assert.Equal(users, capacity.Users);
+        Assert.True(capacity.Subscriptions >= capacity.Sockets);
         Assert.True(capacity.Sockets + ConsoleLimits.Calls + ConsoleLimits.Downloads < capacity.Connections / 2);
     }
 
