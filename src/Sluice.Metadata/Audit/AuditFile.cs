@@ -11,8 +11,11 @@ namespace Sluice.Metadata.Audit;
 /// </summary>
 internal static class AuditFile
 {
-    /// <summary>The file is in the metadata log directory. Apache Kafka ignores files there, but would refuse an unknown folder.</summary>
-    public const string Name = "sluice-audit.log";
+    /// <summary>
+    /// The file is in the metadata log directory. Apache Kafka ignores files there, but would refuse an unknown folder.
+    /// The name must not end in <c>.log</c>, because scripts take each such file in a log directory for a segment.
+    /// </summary>
+    public const string Name = "sluice-audit";
 
     private const int HeaderBytes = 12;
 

@@ -45,7 +45,7 @@ public sealed class ClusterAuditTests
         {
             _cluster.RunUntil(static () => false, maxMs: 2_000);
             member.Kill();
-            member.Disk.DeleteFile($"{member.MetadataLogDir}/sluice-audit.log");
+            member.Disk.DeleteFile($"{member.MetadataLogDir}/sluice-audit");
             member.Start();
             Assert.True(_cluster.RunUntil(() => member.IsServing));
         }
