@@ -17,6 +17,9 @@ internal sealed class VoterSimulation : IDisposable
     private const long HealingLimitMs = 90_000; // of simulated time
     private const int StepMs = 100;
 
+    /// <summary>A node that finds its metadata corrupt at its start stays silent for one more fetch timeout.</summary>
+    private const int RepairMs = 2_000;
+
     private readonly RackedCluster _cluster;
     private readonly ClusterWorld _world;
     private readonly ClusterFaults _faults;
@@ -118,8 +121,9 @@ internal sealed class VoterSimulation : IDisposable
         SteppedMember[] away = [.. Nodes.Members.Where(one => _cluster.RackOf(one.Id) == _cluster.RackOf(first))];
         if (2 * away.Count(one => voters.Contains(one.Id)) > voters.Length) away = [_cluster[first]];
         _world.Trace.Add($"{string.Join('+', away.Select(static one => one.Id))} are away for a moment");
+        int returnMs = _damage.AreAllSound ? 0 : RepairMs;
         foreach (SteppedMember one in away) one.Kill();
-        Step(_deadMs);
+        Step(_deadMs - returnMs);
         _faults.StartAll();
         StepUntil(() => _world.AreServing);
         Step(_deadMs);

@@ -7,6 +7,8 @@ using Sluice.Simulation.Checkers;
 using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
+using Sluice.Storage.Directories;
+using Sluice.Storage.Keeping;
 
 namespace Sluice.Simulation.Restores;
 
@@ -20,8 +22,13 @@ internal sealed class RestoreAdmin(ClusterWorld world, string topic, Uuid id) : 
 
     public bool AcceptsLoss { get; set; }
 
-    /// <summary>True if all in-sync replicas of a partition had crashed when the topic was deleted.</summary>
-    public bool WasOffline => World.NewestImage?.KeptTopics.Find(id)?.Partitions.Any(static state => state.InSync.IsEmpty) == true;
+    /// <summary>
+    /// True if no in-sync replica has a log of some partition: all had crashed when the topic was deleted, or a power cut has taken the
+    /// folder of a new log. Nothing then proves to the controller that the other logs are complete.
+    /// </summary>
+    public bool LacksInSyncLog => World.NewestImage?.KeptTopics.Find(id)?.Partitions
+        .Where((state, partition) => !World.Brokers.Any(broker => state.InSync.Contains(broker.Id) && HasKeptLog(broker, partition)))
+        .Any() == true;
 
     /// <summary>The controller's reason if it has said last that records may be missing for good.</summary>
     public string? Loss { get; private set; }
@@ -56,4 +63,8 @@ internal sealed class RestoreAdmin(ClusterWorld world, string topic, Uuid id) : 
                 or ErrorCode.NotController or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition;
             if (!isExpected) throw new ViolationException("unexpected-answer", $"{Name} gets {error}: {LastRefusal}");
         });
+
+    private bool HasKeptLog(SteppedMember broker, int partition) => broker.LogDirs.SelectMany(broker.Disk.List)
+        .Any(folder => PartitionDirectoryName.TryParse(folder.Name, out PartitionDirectoryName name)
+            && name.Kind == PartitionDirectoryKind.Deleted && name.Partition.Partition == partition && KeptLog.ParseId(folder.Name) == id);
 }

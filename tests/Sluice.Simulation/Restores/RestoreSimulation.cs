@@ -131,7 +131,7 @@ internal sealed class RestoreSimulation : WorkloadSimulation
         if (_wasRefused) return;
 
         // Without a boot id, a broker can't tell the end of its process from a power cut.
-        bool isInDoubt = admin.WasOffline || (World.Cluster.Options.HasWindowsRules && _plan.Losses != LossRule.Unflushed);
+        bool isInDoubt = admin.LacksInSyncLog || (World.Cluster.Options.HasWindowsRules && _plan.Losses != LossRule.Unflushed);
         if (!isInDoubt) throw new ViolationException("needless-refusal", admin.Loss!);
 
         // The controller can't know that no record is lost, but this run does. So the best logs must pass all checks.
