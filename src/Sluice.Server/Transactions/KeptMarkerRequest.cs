@@ -18,21 +18,25 @@ namespace Sluice.Server.Transactions;
 internal sealed class KeptMarkerRequest(List<DeleteTopicsRequestKeptMarker> markers, Action<bool> onDone)
     : NodeRequest<DeleteTopicsRequest, DeleteTopicsResponse>(ApiKey.DeleteTopics)
 {
-    /// <summary>How far the coordinator's clock may be ahead of the controller's. Beyond that, a restore finds no marker.</summary>
+    /// <summary>How far the coordinator's clock may be ahead of the controller's.</summary>
     private const int ClockSkewMs = 60_000;
 
     private const int TimeoutMs = 30_000;
 
-    /// <summary>A transaction knows its topics only by name, so each that was deleted since its beginning gets the marker.</summary>
-    public static List<DeleteTopicsRequestKeptMarker> FindMissing(TransactionEnd end, KeptTopicsImage kept)
+    /// <summary>
+    /// A transaction knows its topics only by name, so the deleted topics of those names get the marker. Clocks are compared only to
+    /// leave out the transactions of a new topic of that name, whose producers would fill the metadata.
+    /// </summary>
+    public static List<DeleteTopicsRequestKeptMarker> FindMissing(TransactionEnd end, MetadataImage image)
     {
         ProducerIdentity producer = end.Marker.Producer;
         short epochOfRecords = (short)(end.Marker.Version >= TransactionState.VersionWithEpochs ? producer.Epoch - 1 : producer.Epoch);
         short committedEpoch = end.Marker.IsCommit ? epochOfRecords : KeptTopic.Aborted;
         return
         [
-            .. from topic in end.Partitions.Select(static partition => partition.Topic).Distinct().SelectMany(kept.FindAll)
-               where end.BeganAtMs <= topic.DeletedAtMs + ClockSkewMs && !topic.Markers.ContainsKey(producer.Id)
+            .. from topic in end.Partitions.Select(static partition => partition.Topic).Distinct().SelectMany(image.KeptTopics.FindAll)
+               let isOfNewTopic = image.Topics.Find(topic.Name) is not null && end.BeganAtMs > topic.DeletedAtMs + ClockSkewMs
+               where !isOfNewTopic && !topic.Markers.ContainsKey(producer.Id)
                select new DeleteTopicsRequestKeptMarker
                {
                    TopicId = topic.Id, DeletionEpoch = topic.Epoch, ProducerId = producer.Id, CommittedEpoch = committedEpoch,

@@ -34,7 +34,7 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
         if (host.IsClosed || _awaitsController) return;
         if (_missing == 0) Complete();
         BrokerView view = node.View.Current;
-        if (!view.Image.KeptTopics.IsEmpty && TryKeepMarkers(view.Image.KeptTopics, lane)) return;
+        if (!view.Image.KeptTopics.IsEmpty && TryKeepMarkers(view.Image, lane)) return;
         TransactionMarker marker = end.Marker with { CoordinatorEpoch = host.Leadership.LeaderEpoch };
         (List<TopicPartition> partitions, _unsent) = (_unsent, []);
         _pauseMs = Math.Min(MaxPauseMs, _pauseMs * 2);
@@ -75,9 +75,9 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
     };
 
     /// <summary>Returns true if the controller must store the marker first. The delivery goes on when it has responded.</summary>
-    private bool TryKeepMarkers(KeptTopicsImage kept, Lane lane)
+    private bool TryKeepMarkers(MetadataImage image, Lane lane)
     {
-        List<DeleteTopicsRequestKeptMarker> markers = KeptMarkerRequest.FindMissing(end, kept);
+        List<DeleteTopicsRequestKeptMarker> markers = KeptMarkerRequest.FindMissing(end, image);
         if (markers.TrueForAll(marker => _keptTopics?.Contains((marker.TopicId, marker.DeletionEpoch)) == true)) return false;
         _awaitsController = true;
         if (!node.Metadata.TrySubmit(new KeptMarkerRequest(markers, isStored => lane.Post(_ => OnDone(isStored))))) OnDone(false);
