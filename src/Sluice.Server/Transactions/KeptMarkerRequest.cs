@@ -25,7 +25,7 @@ internal sealed class KeptMarkerRequest(List<DeleteTopicsRequestKeptMarker> mark
 
     /// <summary>
     /// A transaction knows its topics only by name, so the deleted topics of those names get the marker. Clocks are compared only to
-    /// leave out the transactions of a new topic of that name, whose producers would fill the metadata.
+    /// leave out the transactions of a new topic of that name, which may be deleted by now too.
     /// </summary>
     public static List<DeleteTopicsRequestKeptMarker> FindMissing(TransactionEnd end, MetadataImage image)
     {
@@ -35,7 +35,8 @@ internal sealed class KeptMarkerRequest(List<DeleteTopicsRequestKeptMarker> mark
         return
         [
             .. from topic in end.Partitions.Select(static partition => partition.Topic).Distinct().SelectMany(image.KeptTopics.FindAll)
-               let isOfNewTopic = image.Topics.Find(topic.Name) is not null && end.BeganAtMs > topic.DeletedAtMs + ClockSkewMs
+               let sharesName = image.Topics.Find(topic.Name) is not null || image.KeptTopics.FindAll(topic.Name).Skip(1).Any()
+               let isOfNewTopic = sharesName && end.BeganAtMs > topic.DeletedAtMs + ClockSkewMs
                where !isOfNewTopic && !topic.Markers.ContainsKey(producer.Id)
                select new DeleteTopicsRequestKeptMarker
                {
