@@ -38,7 +38,7 @@ internal sealed class LogDirectoryChooser(
         if (isAssigned) return directories.FirstOrDefault(directory => directory.Id == assigned && !directory.IsOffline);
         return directories.Where(static directory => !directory.IsOffline)
             .MinBy(directory => (
-                CordonedDirectories.Contains(settings.Layers, directory), directory.IsBelowReserve, IsSpared(directory),
+                CordonedDirectories.Contains(settings.Layers, directory), directory.IsBelowReserve, IsSpared(directory, settings),
                 CountIn(directory)));
     }
 
@@ -67,8 +67,9 @@ internal sealed class LogDirectoryChooser(
     /// A disk that balancing has just relieved has few replicas, and would get the next ones. But a large disk at 76 % may still have more
     /// room than a small empty one, which must not get all new replicas.
     /// </summary>
-    private bool IsSpared(LogDirectory directory) => IsTight(directory) && directories.Any(other =>
-        !other.IsOffline && !IsTight(other) && spaces[other].Last?.UsableBytes > spaces[directory].Last?.UsableBytes);
+    private bool IsSpared(LogDirectory directory, TopicLogSettings settings) => IsTight(directory) && directories.Any(other =>
+        !other.IsOffline && !IsTight(other) && !CordonedDirectories.Contains(settings.Layers, other)
+        && spaces[other].Last?.UsableBytes > spaces[directory].Last?.UsableBytes);
 
     private bool IsTight(LogDirectory directory) => spaces[directory].Last is { } space
         && default(PlannedDisk).Plus(space.TotalBytes, space.UsableBytes).ShareWith(0) >= PlannedDisk.RoomyShare;
