@@ -27,7 +27,8 @@ internal sealed class RestoreAdmin(ClusterWorld world, string topic, Uuid id) : 
     /// folder of a new log. Nothing then proves to the controller that the other logs are complete.
     /// </summary>
     public bool LacksInSyncLog => World.NewestImage?.KeptTopics.Find(id)?.Partitions
-        .Where((state, partition) => !World.Brokers.Any(broker => state.InSync.Contains(broker.Id) && HasKeptLog(broker, partition)))
+        .Where((state, partition) => state.InSync.IsEmpty || (World.Tally.Has(FaultKind.PowerCut)
+            && !World.Brokers.Any(broker => state.InSync.Contains(broker.Id) && HasKeptLog(broker, partition))))
         .Any() == true;
 
     /// <summary>The controller's reason if it has said last that records may be missing for good.</summary>
