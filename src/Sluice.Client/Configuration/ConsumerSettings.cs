@@ -81,4 +81,17 @@ internal sealed record ConsumerSettings : ClientSettings
 
     /// <summary><c>exclude.internal.topics</c>: patterns don't match them.</summary>
     public bool ExcludesInternalTopics { get; init; } = true;
+
+    /// <inheritdoc cref="ConsumerOptions{TKey, TValue}.Assignor"/>
+    public IPartitionAssignor? CustomAssignor { get; init; }
+
+    /// <summary>With the application's assignor, a member behaves as with the cooperative one.</summary>
+    public ConsumerSettings WithAssignorOf<TKey, TValue>(ConsumerOptions<TKey, TValue> options) => options.Assignor is null
+        ? this
+        : this with
+        {
+            CustomAssignor = options.Assignor,
+            GroupProtocol = GroupProtocol.Classic,
+            Assignors = [PartitionAssignmentStrategy.CooperativeSticky],
+        };
 }

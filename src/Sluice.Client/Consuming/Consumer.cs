@@ -33,6 +33,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
     {
         options ??= new ConsumerOptions<TKey, TValue>();
         settings = settings with { TopicsFromBeginning = [.. options.TopicsFromBeginning] };
+        settings = settings.WithAssignorOf(options);
         var callbacks = new RebalanceCallbacks(Bind(options.OnAssigned), Bind(options.OnRevoked), Bind(options.OnLost));
         var decoder = new RecordDecoder<TKey, TValue>(
             options.KeyDeserializer ?? serdes.Get<TKey>(), options.ValueDeserializer ?? serdes.Get<TValue>());

@@ -22,6 +22,9 @@ public sealed class ConsumerOptions<TKey, TValue>
     /// <summary>True if the consumer joins its group when it subscribes, and not only when the application asks for records.</summary>
     public bool JoinsOnSubscribe { get; set; }
 
+    /// <summary>Replaces <c>partition.assignment.strategy</c>, and selects the classic protocol.</summary>
+    public IPartitionAssignor? Assignor { get; set; }
+
     /// <summary>The consumer has got partitions, and hasn't read from them yet. If this throws, the next loop calls it again.</summary>
     public RebalanceCallback<TKey, TValue>? OnAssigned { get; set; }
 

@@ -25,26 +25,31 @@ internal sealed class ClassicLeader
     /// <summary>Distributes the partitions.</summary>
     /// <param name="joined">The response to JoinGroup, which has all members.</param>
     /// <param name="topics">Knows how many partitions there are.</param>
+    /// <param name="custom">The application's assignor, or null.</param>
     /// <param name="cancellationToken">Ends the waiting for the brokers.</param>
     /// <exception cref="Protocol.Wire.WireFormatException">A member says something that can't be read.</exception>
-    public static async Task<ClassicLeader> LeadAsync(JoinGroupResponse joined, GroupTopics topics, CancellationToken cancellationToken)
+    public static async Task<ClassicLeader> LeadAsync(
+        JoinGroupResponse joined, GroupTopics topics, IPartitionAssignor? custom, CancellationToken cancellationToken)
     {
-        PartitionAssignmentStrategy strategy = Enum.GetValues<PartitionAssignmentStrategy>()
-            .First(one => Assignor.NameOf(one) == joined.ProtocolName);
+        PartitionAssignmentStrategy strategy = custom is not null
+            ? PartitionAssignmentStrategy.Range // which takes nothing from the user data
+            : Enum.GetValues<PartitionAssignmentStrategy>().First(one => Assignor.NameOf(one) == joined.ProtocolName);
         Subscriber[] members = [.. joined.Members.Select(member => ConsumerProtocol.ReadSubscriber(member, strategy))];
         Dictionary<string, int> counts = await topics.CountPartitionsAsync(members.SelectMany(static one => one.Topics), cancellationToken)
             .Stay();
         // The coordinator remembers the assignment when a static leader comes back, and only wants its topics to be watched.
-        List<SyncGroupRequestAssignment> assignments = joined.SkipAssignment
-            ? []
-            :
-            [
-                .. Assignor.Assign(strategy, members, counts).Select(static one => new SyncGroupRequestAssignment
-                {
-                    MemberId = one.Key,
-                    Assignment = ConsumerProtocol.WriteAssignment(one.Value),
-                }),
-            ];
+        if (joined.SkipAssignment) return new ClassicLeader(counts, []);
+        Dictionary<string, AssignorResult> results = custom is not null
+            ? CustomAssignment.Assign(custom, members, counts)
+            : Assignor.Assign(strategy, members, counts).ToDictionary(static one => one.Key, static one => new AssignorResult(one.Value));
+        List<SyncGroupRequestAssignment> assignments =
+        [
+            .. results.Select(one => new SyncGroupRequestAssignment
+            {
+                MemberId = one.Key,
+                Assignment = ConsumerProtocol.WriteAssignment(one.Value.Partitions, custom is null ? null : one.Value.UserData.ToArray()),
+            }),
+        ];
         return new ClassicLeader(counts, assignments);
     }
 

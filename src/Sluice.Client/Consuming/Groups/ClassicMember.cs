@@ -32,7 +32,8 @@ internal sealed record ClassicMember(string Id, int Generation, StickyUserData P
         IReadOnlyList<PartitionAssignmentStrategy> assignors,
         IReadOnlyList<string> topics,
         IReadOnlyList<TopicPartition> owned,
-        string rack)
+        string rack,
+        IPartitionAssignor? custom = null)
     {
         var subscription = new ConsumerProtocolSubscription
         {
@@ -48,7 +49,7 @@ internal sealed record ClassicMember(string Id, int Generation, StickyUserData P
         var protocols = new List<JoinGroupRequestProtocol>();
         foreach (PartitionAssignmentStrategy assignor in assignors)
         {
-            subscription.UserData = assignor switch
+            subscription.UserData = custom?.GetUserData().ToArray() ?? assignor switch
             {
                 PartitionAssignmentStrategy.Sticky when Previous.Generation >= 0 => Previous.WriteForSticky(),
                 PartitionAssignmentStrategy.CooperativeSticky => (Previous with { Generation = Generation }).WriteForCooperativeSticky(),
@@ -56,7 +57,7 @@ internal sealed record ClassicMember(string Id, int Generation, StickyUserData P
             };
             protocols.Add(new JoinGroupRequestProtocol
             {
-                Name = Assignor.NameOf(assignor),
+                Name = custom?.Name ?? Assignor.NameOf(assignor),
                 Metadata = ConsumerProtocol.WriteSubscription(subscription),
             });
         }

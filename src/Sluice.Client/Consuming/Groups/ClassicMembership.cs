@@ -111,19 +111,26 @@ internal sealed class ClassicMembership : BackgroundMembership
         IReadOnlyList<string> topics, string? reason, CancellationToken cancellationToken)
     {
         _leader = null;
+        IPartitionAssignor? custom = Group.Settings.CustomAssignor;
         List<JoinGroupRequestProtocol> protocols =
-            _member.WriteProtocols(Group.Settings.Assignors, topics, Partitions.Owned, Group.Settings.ClientRack);
+            _member.WriteProtocols(Group.Settings.Assignors, topics, Partitions.Owned, Group.Settings.ClientRack, custom);
         JoinGroupResponse joined = await _requests.JoinAsync(_member.Id, protocols, reason, cancellationToken).Stay();
         if (joined.ErrorCode != 0)
         {
             Retreat((ErrorCode)joined.ErrorCode, joined.MemberId);
             return null;
         }
+        if (custom is not null && Partitions.Owned.Count > 0 && joined.GenerationId > _member.Generation + 1)
+        {
+            // A static member keeps its id when it misses a generation, in which others may have had its partitions.
+            Retreat(ErrorCode.IllegalGeneration);
+            return null;
+        }
         _member = _member with { Id = joined.MemberId, Generation = joined.GenerationId };
         TakePlace(joined.MemberId, joined.GenerationId);
         _heartbeats = new ClassicHeartbeats(Group, _requests, _member, News.Set);
         if (joined.Leader == joined.MemberId)
-            _leader = await ClassicLeader.LeadAsync(joined, Group.Topics, cancellationToken).Stay();
+            _leader = await ClassicLeader.LeadAsync(joined, Group.Topics, custom, cancellationToken).Stay();
         SyncGroupResponse synced = await _requests.SyncAsync(_member, joined.ProtocolName, _leader?.Assignments ?? [], cancellationToken)
             .Stay();
         if (synced.ErrorCode != 0)
@@ -134,6 +141,7 @@ internal sealed class ClassicMembership : BackgroundMembership
         _heartbeats.OnSynced();
         IReadOnlyList<TopicPartition> assignment = ConsumerProtocol.ReadAssignment(synced.Assignment);
         _member = _member with { Previous = new StickyUserData(assignment, joined.GenerationId) };
+        custom?.OnAssignment(new AssignorResult(assignment, ConsumerProtocol.ReadUserData(synced.Assignment)));
         Group.Log.Joined(Group.GroupId, joined.MemberId, joined.GenerationId);
         return assignment;
     }

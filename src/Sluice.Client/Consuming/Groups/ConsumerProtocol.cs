@@ -18,9 +18,10 @@ internal static class ConsumerProtocol
 
     public static byte[] WriteSubscription(ConsumerProtocolSubscription subscription) => Write(subscription, SubscriptionVersion);
 
-    public static byte[] WriteAssignment(IEnumerable<TopicPartition> partitions) => Write(
+    public static byte[] WriteAssignment(IEnumerable<TopicPartition> partitions, byte[]? userData = null) => Write(
         new ConsumerProtocolAssignment
         {
+            UserData = userData,
             AssignedPartitions =
             [
                 .. partitions.GroupBy(static one => one.Topic, static one => one.Partition)
@@ -41,6 +42,14 @@ internal static class ConsumerProtocol
             .. assignment.AssignedPartitions
                 .SelectMany(static topic => topic.Partitions, static (topic, one) => new TopicPartition(topic.Topic, one)).Distinct(),
         ];
+    }
+
+    /// <summary>Returns what the leader's assignor tells the member besides its partitions.</summary>
+    public static byte[]? ReadUserData(byte[] bytes)
+    {
+        var assignment = new ConsumerProtocolAssignment();
+        if (bytes.Length > 0) Read(bytes, assignment, AssignmentVersion);
+        return assignment.UserData;
     }
 
     /// <summary>Returns what an assignor has to know about a member.</summary>
@@ -67,7 +76,10 @@ internal static class ConsumerProtocol
             if (strategy == PartitionAssignmentStrategy.Sticky) owned = [.. previous.Partitions];
             generation = previous.Generation;
         }
-        return new Subscriber(member.MemberId, member.GroupInstanceId, subscription.Topics, owned, generation);
+        return new Subscriber(member.MemberId, member.GroupInstanceId, subscription.Topics, owned, generation)
+        {
+            UserData = subscription.UserData,
+        };
     }
 
     private static byte[] Write(IMessage message, short version)

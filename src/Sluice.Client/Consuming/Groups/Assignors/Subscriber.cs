@@ -9,6 +9,8 @@ namespace Sluice.Consuming.Groups.Assignors;
 internal sealed record Subscriber(
     string MemberId, string? InstanceId, IReadOnlyList<string> Topics, IReadOnlyList<TopicPartition> Owned, int Generation = -1)
 {
+    public byte[]? UserData { get; init; }
+
     /// <summary>Puts members into an order that static ones keep when they restart.</summary>
     public static IReadOnlyList<Subscriber> Order(IEnumerable<Subscriber> members) =>
     [
