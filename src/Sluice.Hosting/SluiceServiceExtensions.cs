@@ -69,6 +69,7 @@ public static class SluiceServiceExtensions
             services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).Client.Admin);
             services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).Options);
             services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).Options.Serdes);
+            services.AddKeyedSingleton<ISluiceHost>(name, (provider, _) => client.Resolve(provider).Attached);
         }
         client.ConfigureSettings += configure;
         return client;

@@ -20,6 +20,7 @@ internal sealed class HostedClient : IDisposable
     public HostedClient(SluiceBuilder builder, IServiceProvider services)
     {
         Builder = builder;
+        Attached = new AttachedServices(this);
         _services = services;
         _problems = services.GetRequiredService<StartProblems>();
         // Services without a host may have neither logs nor a configuration.
@@ -39,6 +40,8 @@ internal sealed class HostedClient : IDisposable
     public KafkaClientOptions Options { get; }
 
     public ClientSection Settings { get; }
+
+    public AttachedServices Attached { get; }
 
     public RequiredTopics Topics { get; }
 

@@ -10,7 +10,11 @@ internal sealed class RequiredTopics(HostedClient owner, ILogger log)
     private static readonly TimeSpan PatienceAtStart = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, bool> _ofListeners = new();
+    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _problem;
+
+    /// <summary>Ends when all topics exist.</summary>
+    public Task Ready => owner.Builder.Topics.Count == 0 ? Task.CompletedTask : _ready.Task;
 
     /// <summary>Why the topics are not ready although the host has started, or null.</summary>
     public string? Problem => _problem;
@@ -82,6 +86,7 @@ internal sealed class RequiredTopics(HostedClient owner, ILogger log)
                 .ConfigureAwait(false);
             if (isNew) log.TopicWasCreated(topic.Name);
         }
+        _ready.TrySetResult();
     }
 
     private async Task CheckAsync(NewTopic topic, CancellationToken cancellationToken)

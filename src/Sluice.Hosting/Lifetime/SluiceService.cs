@@ -49,7 +49,7 @@ internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable,
     {
         foreach (HostedClient client in _clients)
         {
-            if (client.Topics.Problem is null) await _registry.OnReadyAsync(client).ConfigureAwait(false);
+            if (client.Topics.Problem is null) await OnReadyAsync(client, cancellationToken).ConfigureAwait(false);
             else _lateStarts = Task.WhenAll(_lateStarts, StartLaterAsync(client));
         }
     }
@@ -62,7 +62,8 @@ internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable,
         var interrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var signal = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => interrupted.TrySetResult());
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task stopped = _registry.CloseAsync(patience.Token);
+        Task stopped = Task.WhenAll(
+            [_registry.CloseAsync(patience.Token), .. _clients.Select(client => client.Attached.StopAsync(patience.Token))]);
         if (await Task.WhenAny(stopped, interrupted.Task).ConfigureAwait(false) != stopped)
             await patience.CancelAsync().ConfigureAwait(false);
         await stopped.ConfigureAwait(false);
@@ -120,12 +121,15 @@ internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable,
         return Create(plan!);
     }
 
+    private Task OnReadyAsync(HostedClient client, CancellationToken cancellationToken) =>
+        Task.WhenAll(_registry.OnReadyAsync(client), client.Attached.StartAsync(cancellationToken));
+
     private async Task StartLaterAsync(HostedClient client)
     {
         try
         {
             await client.Topics.WaitAsync(_stopping.Token).ConfigureAwait(false);
-            await _registry.OnReadyAsync(client).ConfigureAwait(false);
+            await OnReadyAsync(client, _stopping.Token).ConfigureAwait(false);
         }
         catch (Exception failure)
         {

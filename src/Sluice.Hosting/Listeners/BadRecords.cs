@@ -17,9 +17,8 @@ internal static class BadRecords
     public static bool AreCauseIn(object deserializer, Exception? failure) => IsOfSluice(deserializer)
         && failure is NotSupportedException or KeyNotFoundException or NullReferenceException or ArithmeticException;
 
-    private static bool IsOfSluice(object deserializer) => deserializer is EventDeserializer events
-        ? events.All.All(IsOfSluice)
-        : deserializer.GetType().Assembly.GetName().Name?.StartsWith("Sluice.Client", StringComparison.Ordinal) == true;
+    private static bool IsOfSluice(object deserializer) =>
+        deserializer.GetType().Assembly.GetName().Name?.StartsWith("Sluice.Client", StringComparison.Ordinal) == true;
 
     /// <summary>It goes by names, because this package depends on none of these libraries.</summary>
     private static bool IsOfParser(Type? type) => type is not null

@@ -86,7 +86,9 @@ internal sealed class FailedRecords(ListenerRuntime runtime, FailureTopics topic
         try
         {
             await topics.EnsureAsync(topic, context.OriginalTopic, removed).ConfigureAwait(false);
-            Headers headers = FailureHeaders.Create(context, cause, _options.DeadLetter, runtime.Time.GetUtcNow(), delay);
+            var attempt = new FailedAttempt(
+                job.Position, context.OriginalTopic, context.Timestamp, context.Headers, context.GroupId, context.Attempt);
+            Headers headers = FailureHeaders.Create(attempt, cause, _options.DeadLetter, runtime.Time.GetUtcNow(), delay);
             await _producer!.WriteAsync(topic, bytes, headers, removed).ConfigureAwait(false);
         }
         catch (Exception failure)

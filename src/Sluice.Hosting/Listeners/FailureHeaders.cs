@@ -44,11 +44,11 @@ internal static class FailureHeaders
 
     /// <summary>Returns the application's headers, and those that describe this failure in place of an earlier one.</summary>
     /// <param name="delay">That of the retry topic, or null for a dead letter.</param>
-    public static Headers Create(MessageContext record, Exception cause, DeadLetterOptions options, DateTimeOffset now, TimeSpan? delay)
+    public static Headers Create(FailedAttempt record, Exception cause, DeadLetterOptions options, DateTimeOffset now, TimeSpan? delay)
     {
-        Headers earlier = record.Topic == record.OriginalTopic ? Headers.Empty : record.Headers;
-        long partition = ReadNumber(earlier, Partition) ?? record.Partition;
-        long offset = ReadNumber(earlier, Offset) ?? record.Offset.Value;
+        Headers earlier = record.Position.Topic == record.OriginalTopic ? Headers.Empty : record.Headers;
+        long partition = ReadNumber(earlier, Partition) ?? record.Position.Partition;
+        long offset = ReadNumber(earlier, Offset) ?? record.Position.Offset.Value;
         long timestamp = record.Timestamp.UnixMilliseconds; // which is the original one already
         Error? error = (cause as KafkaException)?.Error;
         string message = Shorten(error?.Reason ?? cause.Message, MaxMessageLength);

@@ -72,4 +72,39 @@ internal static class FailureTopicSettings
             return null;
         }
     }
+
+    /// <summary>Creates a topic with the settings that follow from its source, as far as the cluster accepts them.</summary>
+    /// <param name="onRefused">Gets the settings that were left out, and the cluster's reason.</param>
+    public static async Task CreateAsync(
+        IAdminClient admin, NewTopic shape, string source, TimeSpan? delay, Action<string, string> onRefused,
+        CancellationToken cancellationToken)
+    {
+        (string topic, int partitions, short replicas) = shape;
+        var described = await admin.DescribeConfigsAsync([ConfigTarget.Topic(source)], cancellationToken).ConfigureAwait(false);
+        if (described[0].Error is { IsRetriable: true, Code: not ErrorCode.UnknownTopicOrPartition }) described[0].EnsureSuccess();
+        IReadOnlyDictionary<string, ConfigValue> ofSource = described[0].Value ?? new Dictionary<string, ConfigValue>();
+        Dictionary<string, string> wanted = Derive(ofSource, delay);
+        try
+        {
+            await admin.EnsureTopicAsync(topic, partitions, replicas, wanted, cancellationToken).ConfigureAwait(false);
+        }
+        catch (KafkaException failure) when (RefusesSettings(failure.Error))
+        {
+            if (await NegotiateAsync(wanted, ofSource, AcceptsAsync).ConfigureAwait(false) is not { } accepted) throw;
+            await admin.EnsureTopicAsync(topic, partitions, replicas, accepted, cancellationToken).ConfigureAwait(false);
+            string refused = string.Join(", ", wanted.Except(accepted).Select(static one => $"{one.Key}={one.Value}"));
+            if (refused.Length > 0) onRefused(refused, failure.Message);
+        }
+
+        async Task<bool> AcceptsAsync(Dictionary<string, string> configs)
+        {
+            NewTopic trial = new(topic, partitions, replicas) { Configs = configs };
+            var result = (await admin.CreateTopicsAsync([trial], validateOnly: true, cancellationToken).ConfigureAwait(false))[0];
+            if (RefusesSettings(result.Error)) return false;
+            if (result.Error?.Code != ErrorCode.TopicAlreadyExists) result.EnsureSuccess(); // Another instance may have been quicker.
+            return true;
+        }
+    }
+
+    public static bool RefusesSettings(Error? error) => error?.Code is ErrorCode.PolicyViolation or ErrorCode.InvalidConfig;
 }

@@ -83,33 +83,12 @@ internal sealed class FailureTopics(ListenerRuntime runtime)
         _exists[topic] = true;
     }
 
-    private async Task CreateAsync(string topic, string source, int partitions, short replicas, CancellationToken cancellationToken)
-    {
-        var described = await Admin.DescribeConfigsAsync([ConfigTarget.Topic(source)], cancellationToken).ConfigureAwait(false);
-        if (described[0].Error is { IsRetriable: true, Code: not ErrorCode.UnknownTopicOrPartition }) described[0].EnsureSuccess();
-        IReadOnlyDictionary<string, ConfigValue> ofSource = described[0].Value ?? new Dictionary<string, ConfigValue>();
-        Dictionary<string, string> wanted = FailureTopicSettings.Derive(ofSource, runtime.Routes.GetValueOrDefault(topic)?.Delay);
-        try
-        {
-            await Admin.EnsureTopicAsync(topic, partitions, replicas, wanted, cancellationToken).ConfigureAwait(false);
-        }
-        catch (KafkaException failure) when (RefusesSettings(failure.Error))
-        {
-            if (await FailureTopicSettings.NegotiateAsync(wanted, ofSource, AcceptsAsync).ConfigureAwait(false) is not { } accepted) throw;
-            await Admin.EnsureTopicAsync(topic, partitions, replicas, accepted, cancellationToken).ConfigureAwait(false);
-            string refused = string.Join(", ", wanted.Except(accepted).Select(static one => $"{one.Key}={one.Value}"));
-            if (refused.Length > 0) runtime.Log.SettingsWereRefused(refused, topic, failure.Message);
-        }
-
-        async Task<bool> AcceptsAsync(Dictionary<string, string> configs)
-        {
-            NewTopic trial = new(topic, partitions, replicas) { Configs = configs };
-            var result = (await Admin.CreateTopicsAsync([trial], validateOnly: true, cancellationToken).ConfigureAwait(false))[0];
-            if (RefusesSettings(result.Error)) return false;
-            if (result.Error?.Code != ErrorCode.TopicAlreadyExists) result.EnsureSuccess(); // Another instance may have been quicker.
-            return true;
-        }
-    }
-
-    private static bool RefusesSettings(Error? error) => error?.Code is ErrorCode.PolicyViolation or ErrorCode.InvalidConfig;
+    private Task CreateAsync(string topic, string source, int partitions, short replicas, CancellationToken cancellationToken) =>
+        FailureTopicSettings.CreateAsync(
+            Admin,
+            new NewTopic(topic, partitions, replicas),
+            source,
+            runtime.Routes.GetValueOrDefault(topic)?.Delay,
+            (refused, reason) => runtime.Log.SettingsWereRefused(refused, topic, reason),
+            cancellationToken);
 }

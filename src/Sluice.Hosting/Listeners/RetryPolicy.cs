@@ -3,9 +3,6 @@ namespace Sluice.Hosting.Listeners;
 /// <summary>Decides what becomes of a job that has failed. It has no I/O and no clock.</summary>
 internal static class RetryPolicy
 {
-    /// <summary>A blocked record must not keep a core busy, even if the attempts in place have no backoff.</summary>
-    private static readonly TimeSpan MinBlockBackoff = TimeSpan.FromMilliseconds(10);
-
     /// <summary>Prepares the job for its next step, and returns that. A record for another topic keeps its failure.</summary>
     public static FailureStep Apply(RetryOptions options, Job job, bool mayRetry, TimeSpan now)
     {
@@ -20,7 +17,7 @@ internal static class RetryPolicy
                 return step;
             case FailureStep.RetryInPlace:
                 if (job.Waits == 0) job.WaitsSince = now;
-                Postpone(job, options.InPlaceBackoff, Max(options.InPlaceBackoff, options.MaxBlockBackoff), now);
+                job.DueAt = now + RetryRules.WaitInPlace(options, job.Waits++);
                 if (job.DueAt - job.WaitsSince > Setbacks.Patience) job.BlockedBy = job.Failure;
                 break;
             case FailureStep.Block:
@@ -37,7 +34,7 @@ internal static class RetryPolicy
     public static void Block(RetryOptions options, Job job, Exception cause, TimeSpan now)
     {
         job.BlockedBy = cause;
-        Postpone(job, Max(options.InPlaceBackoff, MinBlockBackoff), options.MaxBlockBackoff, now);
+        job.DueAt = now + RetryRules.WaitBlocked(options, job.Waits++);
     }
 
     private static FailureStep Choose(RetryOptions options, Job job, bool mayRetry)
@@ -46,18 +43,6 @@ internal static class RetryPolicy
         if (mayRetry && !route.IsRetry && job.Failures < options.InPlaceAttempts) return FailureStep.RetryInPlace;
         if (job.Size > 1) return FailureStep.Split;
         if (mayRetry && route.Next is not null) return FailureStep.RetryTopic;
-        return options.WhenExhausted switch
-        {
-            ExhaustedAction.DeadLetter => FailureStep.DeadLetter,
-            ExhaustedAction.Skip => FailureStep.Skip,
-            ExhaustedAction.Release => FailureStep.Release,
-            ExhaustedAction.StopHost => FailureStep.StopHost,
-            _ => FailureStep.Block,
-        };
+        return RetryRules.WhenExhausted(options);
     }
-
-    private static void Postpone(Job job, TimeSpan first, TimeSpan longest, TimeSpan now) =>
-        job.DueAt = now + TimeSpan.FromTicks((long)Math.Min(Math.ScaleB(first.Ticks, job.Waits++), longest.Ticks));
-
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
 }

@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 
 namespace Sluice.Hosting.Listeners;
 
@@ -12,8 +10,6 @@ namespace Sluice.Hosting.Listeners;
 /// <param name="DeadLetters">The dead letter topic, or null.</param>
 internal sealed record TopicRoute(string Topic, string Source, TimeSpan Delay, TopicRoute? Next, string? DeadLetters)
 {
-    private const int MaxNameLength = 249;
-
     public bool IsRetry { get; } = Topic != Source;
 
     /// <summary>The topic that the listener creates for this route, or null.</summary>
@@ -54,21 +50,11 @@ internal sealed record TopicRoute(string Topic, string Source, TimeSpan Delay, T
         }
     }
 
-    /// <summary>Replaces what the name of a topic can't have by its code, so that different texts stay different: $ becomes _24.</summary>
-    public static string Escape(string text) => string.Concat(
-        text.Select(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-' ? $"{letter}" : $"_{(int)letter:x}"));
+    /// <inheritdoc cref="FailureTopicNames.Escape"/>
+    public static string Escape(string text) => FailureTopicNames.Escape(text);
 
-    /// <summary>A group can have any name. If it is too long for that of a topic, its end gives way to a hash.</summary>
-    private static string Fill(string format, string source, ListenerOptions options)
-    {
-        const int KeptLength = 24;
-        string group = Escape(options.GroupId ?? "");
-        format = format.Replace("{topic}", source, StringComparison.Ordinal);
-        string name = format.Replace("{group}", group, StringComparison.Ordinal);
-        if (name.Length <= MaxNameLength || group.Length <= KeptLength) return name;
-        string hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(group)), 0, 4);
-        return format.Replace("{group}", $"{group[..KeptLength]}-{hash}", StringComparison.Ordinal);
-    }
+    private static string Fill(string format, string source, ListenerOptions options) =>
+        FailureTopicNames.Fill(format, source, options.GroupId ?? "");
 
     private static string Format(TimeSpan delay)
     {

@@ -40,8 +40,13 @@ internal sealed class UnreadRecords<TKey, TValue>(ListenerRuntime runtime, IDese
         return false;
     }
 
-    public bool LiesInRecord(DeserializationException failure) => BadRecords.AreCauseOf(failure.InnerException)
-        || BadRecords.AreCauseIn(failure.Component == MessageComponentType.Key ? keys : values, failure.InnerException);
+    public bool LiesInRecord(DeserializationException failure)
+    {
+        object used = failure.Component == MessageComponentType.Key ? keys : values;
+        IEnumerable<object> deserializers = used is EventDeserializer events ? events.All : [used];
+        return BadRecords.AreCauseOf(failure.InnerException)
+            || deserializers.All(deserializer => BadRecords.AreCauseIn(deserializer, failure.InnerException));
+    }
 
     private Exception? Read(TypedRun<TKey, TValue> run, out MessageComponentType component)
     {

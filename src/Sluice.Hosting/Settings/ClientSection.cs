@@ -7,7 +7,7 @@ namespace Sluice.Hosting.Settings;
 internal sealed class ClientSection
 {
     private static readonly string[] OwnKeys =
-        ["Producer", "Producers", "Consumer", "Consumers", "Listeners", nameof(AutoCreateTopics), nameof(DisableHealthChecks)];
+        ["Producer", "Producers", "Consumer", "Consumers", "Listeners", "Streams", nameof(AutoCreateTopics), nameof(DisableHealthChecks)];
 
     private readonly IConfigurationSection _section;
     private readonly IConfigurationSection _connectionString;
@@ -66,6 +66,8 @@ internal sealed class ClientSection
     public Dictionary<(string? Name, Type Service), ProducerConfig> Producers { get; }
 
     public Dictionary<(string? Name, Type Service), ConsumerConfig> Consumers { get; }
+
+    public IConfigurationSection Section => _section;
 
     public IConfigurationSection Listeners => _section.GetSection("Listeners");
 

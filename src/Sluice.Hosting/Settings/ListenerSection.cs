@@ -31,17 +31,9 @@ internal static class ListenerSection
         ["Batch:MaxRecords"] = static (options, text) => (options.Batch ??= new()).MaxRecords = ToNumber(text),
         ["Batch:MaxWait"] = static (options, text) => (options.Batch ??= new()).MaxWait = ToDuration(text),
         ["Batch:PerPartition"] = static (options, text) => (options.Batch ??= new()).PerPartition = ToFlag(text),
-        ["Retry:InPlaceAttempts"] = static (options, text) => options.Retry.InPlaceAttempts = ToNumber(text),
-        ["Retry:InPlaceBackoff"] = static (options, text) => options.Retry.InPlaceBackoff = ToDuration(text),
-        ["Retry:TopicDelays"] = static (options, text) => Replace(options.Retry.TopicDelays, Array.ConvertAll(ToList(text), ToDuration)),
-        ["Retry:WhenExhausted"] = static (options, text) => options.Retry.WhenExhausted = ToChoice<ExhaustedAction>(text),
-        ["Retry:MaxBlockBackoff"] = static (options, text) => options.Retry.MaxBlockBackoff = ToDuration(text),
-        ["Retry:TopicFormat"] = static (options, text) => options.Retry.TopicFormat = text,
-        ["DeadLetter:TopicFormat"] = static (options, text) => options.DeadLetter.TopicFormat = text,
-        ["DeadLetter:AutoCreate"] = static (options, text) => options.DeadLetter.AutoCreate = ToFlag(text),
-        ["DeadLetter:IncludeStackTrace"] = static (options, text) => options.DeadLetter.IncludeStackTrace = ToFlag(text),
-        ["DeadLetter:HeaderStyle"] = static (options, text) => options.DeadLetter.HeaderStyle = ToChoice<HeaderStyle>(text),
-    }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
+    }.Concat(FailureSettings.Setters.ToDictionary(
+        static setter => setter.Key, static Setter (setter) => (options, text) => setter.Value(options.Retry, options.DeadLetter, text)))
+    .ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     public static IEnumerable<string> Keys => Setters.Keys;
 
@@ -83,11 +75,5 @@ internal static class ListenerSection
     private static void Copy(Config from, Config to)
     {
         foreach ((string name, string value) in from) to.Set(name, value);
-    }
-
-    private static void Replace<T>(IList<T> list, T[] entries)
-    {
-        list.Clear();
-        Array.ForEach(entries, list.Add);
     }
 }

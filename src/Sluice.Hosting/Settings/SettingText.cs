@@ -53,5 +53,11 @@ internal static partial class SettingText
         throw Refuse(text, "a time such as 500ms, 10s, 1m, 2h or 00:00:10");
     }
 
+    public static void Replace<T>(IList<T> list, T[] entries)
+    {
+        list.Clear();
+        Array.ForEach(entries, list.Add);
+    }
+
     private static FormatException Refuse(string text, string expected) => new($"The value must be {expected}, but is \"{text}\".");
 }
