@@ -1,0 +1,11 @@
+namespace Sluice.Streams.Assignment;
+
+/// <summary>What an instance tells the leader of its group, as JSON. Later releases may add members, and must keep these.</summary>
+/// <param name="Endpoint">Where queries reach it.</param>
+/// <param name="Standbys">The number of copies that it is configured for.</param>
+/// <param name="Positions">For each partition number with local state, the sum of the offsets of its changelogs.</param>
+/// <param name="CaughtUp">The partition numbers of its standbys that have reached the end of their changelogs.</param>
+internal sealed record MemberReport(string? Endpoint, int Standbys, Dictionary<int, long> Positions, int[] CaughtUp)
+{
+    public static MemberReport Empty { get; } = new(null, 0, [], []);
+}
