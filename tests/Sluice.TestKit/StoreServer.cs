@@ -18,6 +18,7 @@ public sealed class StoreServer(string name, int port) : IDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly HttpClient _http = new();
     private Process? _process;
+    private int? _firstSeaweedPort; // its files name the ports, so they stay after a kill
 
     /// <summary>The folder in which <c>./campaign uploads</c> has installed the emulators, or null.</summary>
     public static string? Emulators => Environment.GetEnvironmentVariable("SLUICE_EMULATORS");
@@ -121,7 +122,8 @@ public sealed class StoreServer(string name, int port) : IDisposable
             {"identities": [{"name": "anonymous", "actions": ["Admin", "Read", "List", "Write"]},
               {"name": "sluice", "credentials": [{"accessKey": "S3RVER", "secretKey": "S3RVER"}], "actions": ["Read", "List", "Write"]}]}
             """);
-        int first = ServerProperties.FreePort();
+        bool isNew = _firstSeaweedPort is null;
+        int first = _firstSeaweedPort ??= ServerProperties.FreePort();
         string[] others = ["master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc"];
         string ports = string.Join(' ', others.Append("s3.port.grpc").Select((option, index) => $"-{option}={first + index}"));
         _process = SluiceProgram.Start(
@@ -130,7 +132,7 @@ public sealed class StoreServer(string name, int port) : IDisposable
             + $"-master.volumeSizeLimitMB=100 -s3 -s3.config=users.json -s3.port={port} -s3.port.iceberg=0 {ports} >log 2>&1",
             $"{Emulators}/seaweed/bin/weed", _directory.Path);
         await WaitUntilListeningAsync();
-        (await _http.PutAsync(Bucket, null)).EnsureSuccessStatusCode();
+        if (isNew) (await _http.PutAsync(Bucket, null)).EnsureSuccessStatusCode();
     }
 
     private async Task<Dictionary<string, long>> ListSeaweedAsync()

@@ -31,6 +31,8 @@ internal static class Matrix
         new TailCell("latency", 1_250, 0) { Counted = "records", AlsoUnit = "ms p99 of the acknowledgement" },
         new FirstReadCell("first-read-cold", IsCold: true) { AlsoUnit = "CPU-s/GiB of the second read", KeepsDiskBusy = true },
         new FirstReadCell("first-read-cached", IsCold: false) { AlsoUnit = "CPU-s/GiB of the second read" },
+        .. MirrorCell.All,
+        .. TieredCell.All,
         new ScrubCell("scrub-weekly", MiBPerSecond: 4) { AlsoUnit = "ms p99 without it" },
         new ScrubCell("scrub-fastest", MiBPerSecond: 32) { AlsoUnit = "ms p99 without it" },
         new StormCell("storm", 5_000, 32) { Counted = "conn" },
