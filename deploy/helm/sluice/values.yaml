@@ -146,6 +146,7 @@ external:
 
 racks:
   # Makes a label of the machine the broker.rack. For that, the chart creates a ClusterRole that may get nodes.
+  # Consumers with a client.rack then read in their own zone, unless "settings" has another replica.selector.class.
   enabled: false
   label: topology.kubernetes.io/zone
 

@@ -29,6 +29,7 @@ internal sealed record NodeLink(KafkaClient Client, string Host, int Port)
     {
         var request =
             new FetchRequest { ClusterId = clusterId, MaxWaitMs = 500, MinBytes = 1, MaxBytes = FetchBytes, Topics = [.. topics] };
+        request.RefusesRedirect = true;
         var response = await SendAsync<FetchResponse>(ApiKey.Fetch, FetchVersionWithTopicIds, request);
         ThrowIfFailed(response.ErrorCode, $"from {Host}:{Port}");
         return response;

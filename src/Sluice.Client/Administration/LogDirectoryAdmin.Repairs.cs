@@ -70,6 +70,7 @@ internal sealed partial class LogDirectoryAdmin
         return new(broker, new StorageDescription
         {
             BrokerVersion = response.SluiceVersion is "" ? null : response.SluiceVersion,
+            Usage = Read(response.Usage),
             Damage = [.. storage.Damage.Select(Read)],
             FullDirectories = [.. storage.FullDirectories],
             BlockedRetention = [.. storage.BlockedRetention.Select(static replica => new TopicPartition(replica.Topic, replica.Partition))],
@@ -85,6 +86,23 @@ internal sealed partial class LogDirectoryAdmin
                 ? null
                 : new(storage.ScrubId, storage.ScrubReadBytes, storage.ScrubLeftBytes, storage.ScrubSkipped, storage.IsScrubDone),
         });
+    }
+
+    private static UsageDescription? Read(DescribeLogDirsResponseUsage usage)
+    {
+        if (usage.CountedMs is <= 0 or > long.MaxValue / TimeSpan.TicksPerMillisecond) return null;
+        var period = TimeSpan.FromMilliseconds(usage.CountedMs);
+        return new UsageDescription(period, ByRack(usage.ProduceBytes), ByRack(usage.ConsumeBytes), ByRack(usage.ReplicationBytes))
+        {
+            UncompressedBytes = usage.UncompressedBytes,
+            StorePuts = usage.StorePuts,
+            StoreGets = usage.StoreGets,
+            StoreLists = usage.StoreLists,
+            ServesNearby = usage.ServesNearby,
+        };
+
+        static RackBytes ByRack(List<long> bytes) =>
+            new(bytes.ElementAtOrDefault(0), bytes.ElementAtOrDefault(1), bytes.ElementAtOrDefault(2));
     }
 
     private static DamageDescription Read(DescribeLogDirsResponseDamage damage) => new(

@@ -116,6 +116,7 @@ public static class SettingConstraints
         if (settings.Long("max.connections.per.ip") == 0 && settings.List("max.connections.per.ip.overrides").Count == 0)
             yield return new("max.connections.per.ip",
                 "max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.");
+        if (ClientRacks.None.Follow(settings).Problem is { } wrongRange) yield return new(ClientRacks.Setting, wrongRange);
         long cleaners = settings.Long("log.cleaner.threads");
         if (cleaners == 0) yield return new("log.cleaner.threads", "log.cleaner.threads must be at least 1");
         else if (settings.Long("log.cleaner.dedupe.buffer.size") / cleaners <= CleanerThreadBytes)

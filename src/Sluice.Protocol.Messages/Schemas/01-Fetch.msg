@@ -28,6 +28,7 @@ request Fetch key 1 v4-18 flexible v12+
     TopicId     uuid          v13+
     Partitions  []int32
   RackId               string        v11+
+  RefusesRedirect      bool          v12+ tag10230  # only Sluice: the sender does not follow a PreferredReadReplica
 
 response Fetch key 1 v4-18 flexible v12+
   ThrottleTimeMs  int32

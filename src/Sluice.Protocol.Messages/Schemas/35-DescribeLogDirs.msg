@@ -25,6 +25,16 @@ response DescribeLogDirs key 35 v1-5 flexible v2+
     TotalBytes   int64         v4+ =-1
     UsableBytes  int64         v4+ =-1
     IsCordoned   bool          v5+
+  Usage  struct  v2+ tag10230  # only Sluice, and only if the request has IncludeStorage: counts since the broker's start
+    CountedMs          int64  # 0 if the broker doesn't count
+    ProduceBytes       []int64  # same rack, other rack, unknown rack; likewise the next two
+    ConsumeBytes       []int64
+    ReplicationBytes   []int64
+    UncompressedBytes  int64
+    StorePuts          int64
+    StoreGets          int64
+    StoreLists         int64
+    ServesNearby       bool
   Storage  struct  v2+ tag21324  # only Sluice, and only if the request has IncludeStorage
     IsIncluded  bool
     Damage      []Damage

@@ -1,4 +1,3 @@
-using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -33,7 +32,7 @@ internal sealed class FetchHandler(PublishedView published, FetchSessionCache se
         request.Read(ref body, context.ApiVersion);
         FetchOperation fetch = loop.Fetches.Rent();
         fetch.Begin(context, published, sessions);
-        fetch.Parameters = ParametersOf(context, view, request);
+        fetch.Parameters = ReadReplicas.Place(ParametersOf(context, view, request), context, view, request);
         if (request.IsolationLevel is not (0 or 1))
         {
             if (fetch.UsesTopicIds) fetch.Refuse(ErrorCode.UnknownServerError);
@@ -47,16 +46,8 @@ internal sealed class FetchHandler(PublishedView published, FetchSessionCache se
             fetch.Refuse(error);
             return;
         }
+        ReadReplicas.MarkUnfit(fetch, view);
         fetch.Start();
-    }
-
-    /// <summary>Returns the other brokers in the consumer's rack, or null if it should read from the leaders.</summary>
-    private static int[]? FindNearer(BrokerView view, string rack)
-    {
-        if (rack.Length == 0 || !view.Settings.Fetch.IsRackAware || view.Settings.Rack == rack) return null;
-        IEnumerable<BrokerImage> brokers = view.Image.Cluster.Brokers.Values;
-        int[] nearer = [.. brokers.Where(one => !one.Fenced && one.Rack == rack).Select(static one => one.Id)];
-        return nearer.Length > 0 ? nearer : null;
     }
 
     private static FetchParameters ParametersOf(RequestContext context, BrokerView view, FetchRequest request)
@@ -75,10 +66,8 @@ internal sealed class FetchHandler(PublishedView published, FetchSessionCache se
         {
             IsDeniedFollower = isDenied,
             IsRepair = isRepair,
-            FollowersServe = view.Settings.Fetch.IsRackAware,
             ReplicaEpoch = request.ReplicaState.ReplicaEpoch,
             AllowsFollowers = replicaId < 0 && context.ApiVersion >= FirstVersionForFollowers,
-            Nearer = replicaId < 0 ? FindNearer(view, request.RackId) : null,
         };
     }
 }

@@ -1,3 +1,4 @@
+using Sluice.Server.Network.Counters;
 using Sluice.Server.Replicas.Repair;
 
 namespace Sluice.Server.Fetch;
@@ -17,6 +18,17 @@ internal readonly record struct FetchParameters(int MaxWaitMs, int MinBytes, int
 
     /// <summary>True if followers may serve the request, too (KIP-392).</summary>
     public bool AllowsFollowers { get; init; }
+
+    public TrafficKind Kind => IsConsumer && !IsRepair ? TrafficKind.Consume : TrafficKind.Replication;
+
+    /// <summary>The rack of the sender, compared with this broker's.</summary>
+    public RackDistance Distance { get; init; }
+
+    /// <summary>True if the response may name another replica instead of having records. See <see cref="ReadReplicas"/>.</summary>
+    public bool MayRedirect { get; init; }
+
+    /// <summary>True if this broker is sick, drained or stopping, so that the consumer should go back to the leaders.</summary>
+    public bool IsBrokerUnfit { get; init; }
 
     /// <summary>The brokers that are nearer to the consumer than this one, or null if there are none (KIP-392).</summary>
     public int[]? Nearer { get; init; }

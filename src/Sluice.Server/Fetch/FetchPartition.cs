@@ -93,6 +93,9 @@ internal struct FetchPartition
     /// <summary>The replica from which the consumer should read instead, or −1.</summary>
     public int NearerReplica;
 
+    /// <summary>The leader, if the replica here is a follower that the consumer should leave.</summary>
+    public int? LeaderInstead;
+
     /// <summary>False if the response leaves the partition out, because nothing has changed.</summary>
     public bool IsIncluded;
 
@@ -163,5 +166,6 @@ internal struct FetchPartition
         HighWatermark = LastStableOffset = LogStartOffset = -1;
         Diverging = new EpochEnd(-1, -1);
         NearerReplica = -1;
+        LeaderInstead = null;
     }
 }

@@ -100,7 +100,7 @@ internal static class FetchReader
                 return;
             }
 
-            if (_parameters.Nearer is { } nearer && leader?.FindReadReplica(nearer, Target.FetchOffset) is { } replica)
+            if (FindBetterReplica(leader) is { } replica)
             {
                 Target.NearerReplica = replica;
                 return;
@@ -113,6 +113,12 @@ internal static class FetchReader
                 return;
             }
             ReadRecords(log, upper);
+        }
+
+        private readonly int? FindBetterReplica(PartitionLeader? leader)
+        {
+            if (leader is null) return Target.LeaderInstead;
+            return _parameters.Nearer is { } nearer ? leader.FindReadReplica(nearer, Target.FetchOffset) : null;
         }
 
         private void TakeOffsets(PartitionLog log)

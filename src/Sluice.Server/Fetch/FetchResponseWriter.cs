@@ -42,6 +42,7 @@ internal static class FetchResponseWriter
             for (int i = start; i < end; i++)
             {
                 if (!targets[i].IsIncluded) continue;
+                CountByRack(fetch, targets[i]);
                 fetch.Context.CountError(targets[i].Error);
                 if (targets[i].Error != ErrorCode.None) targets[i].Partition?.Traffic.OnFetchRefused();
                 WritePartition(writer, version, flexible, ref targets[i], frame, fetch.Parameters.IsConsumer);
@@ -53,6 +54,13 @@ internal static class FetchResponseWriter
         if (!flexible) return;
         if (fetch.Parameters.IsConsumer) hints.WriteEndpoints(writer);
         else writer.WriteUnsignedVarint(0); // as in Kafka, a follower finds the addresses in its own metadata
+    }
+
+    private static void CountByRack(FetchOperation fetch, in FetchPartition target)
+    {
+        ProcessorLoop loop = fetch.Context.Loop;
+        if (target.Records is { } records) loop.Counters.Racks.Add(fetch.Parameters.Kind, fetch.Parameters.Distance, records.Length);
+        if (target.NearerReplica >= 0) fetch.Context.Connection.Place.OnRedirected(loop.Lane.Now);
     }
 
     private static int CountTopics(ReadOnlySpan<FetchPartition> targets)

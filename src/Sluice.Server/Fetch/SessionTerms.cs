@@ -1,4 +1,5 @@
 using Sluice.Metadata.Acls;
+using Sluice.Metadata.Images;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 
@@ -15,6 +16,7 @@ internal sealed class SessionTerms
     private long? _registeredEpoch;
     private Caller? _caller;
     private WeakReference<AclRules>? _acls; // an unused session must not keep old ACLs in memory
+    private WeakReference<TopicsImage>? _topics;
 
     /// <summary>Takes the terms of a request. Returns true if they differ from those of the last one.</summary>
     public bool Update(in FetchParameters parameters, Caller caller, BrokerView view)
@@ -26,7 +28,16 @@ internal sealed class SessionTerms
 
         // A follower needs only one permission, and the parameters say whether it has that.
         if (view.Authorizer is not null && parameters.IsConsumer) differs |= UpdatePermissions(caller, view.Image.Security.Rules);
+        if (parameters.MayRedirect) differs |= UpdateTopics(view.Image.Topics);
         return differs;
+    }
+
+    /// <summary>A follower that has left the ISR gets no records, so its partition would stay idle, and keep its consumer.</summary>
+    private bool UpdateTopics(TopicsImage topics)
+    {
+        if (_topics is not null && _topics.TryGetTarget(out TopicsImage? known) && ReferenceEquals(known, topics)) return false;
+        (_topics ??= new WeakReference<TopicsImage>(topics)).SetTarget(topics);
+        return true;
     }
 
     private bool UpdatePermissions(Caller caller, AclRules acls)

@@ -9,6 +9,7 @@ internal static class MetricCatalog
     public static IReadOnlyList<MetricDefinition> All { get; } = DashboardNames.AddTo(
     [
         .. TopicMetrics.All,
+        .. CostMetrics.All,
         .. PartitionMetrics.All,
         .. RequestMetrics.All,
         .. NetworkMetrics.All,

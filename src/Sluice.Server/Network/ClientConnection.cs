@@ -56,6 +56,7 @@ internal sealed class ClientConnection
         Remote = socket.Remote;
         ClientAddress = (Remote as IPEndPoint)?.Address ?? IPAddress.None;
         Caller = new Caller(KafkaPrincipal.Anonymous, ClientAddress);
+        Place = new ClientPlace(ClientAddress);
         _input = new FrameBuffer(loop.Buffers, loop.Limits.MaxFrameBytes(listener.Kind));
         _output = new OutputQueue(loop.Buffers);
         Notes = new CloseNotes(this, _input);
@@ -69,6 +70,7 @@ internal sealed class ClientConnection
         AssignedLoop = moved.AssignedLoop;
         TransportSocket = moved.TransportSocket;
         Caller = moved.Caller;
+        Place = moved.Place;
         (Software, UncountSoftware) = (moved.Software, moved.UncountSoftware);
         ClientIds = moved.ClientIds;
         OnClosed = moved.OnClosed;
@@ -119,6 +121,9 @@ internal sealed class ClientConnection
 
     /// <summary>Reads the client id of each request.</summary>
     internal ClientIdReader ClientIds { get; } = new();
+
+    /// <summary>The rack according to the address.</summary>
+    internal ClientPlace Place { get; }
 
     /// <summary>Tells the log why the connection is closed.</summary>
     internal CloseNotes Notes { get; }

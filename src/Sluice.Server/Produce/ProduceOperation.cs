@@ -150,6 +150,8 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     {
         ref ProducePartition result = ref _slots[slot];
         result.LogStartOffset = outcome.LogStartOffset;
+        bool isCompressed = batch.Header.Codec != CompressionType.None;
+        Context.Loop.Counters.Racks.AddProduced(_view!.Current.DistanceOf(Context), result.RecordsLength, isCompressed);
         if (batch.Error != ErrorCode.None)
         {
             // The guard has ended since the coordinator responded. When the producer tries again, the coordinator is asked again.

@@ -9,6 +9,7 @@ using Sluice.Server.Audit;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Authentication;
 using Sluice.Server.Network.Authorization;
+using Sluice.Server.Network.Counters;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
@@ -62,6 +63,18 @@ internal sealed record BrokerView
     /// <summary>What the node may trust about itself. It can change at any time.</summary>
     public NodeStanding Standing { get; init; } = new();
 
+    /// <summary>The racks of clients that name none.</summary>
+    public required ClientRacks ClientRacks { get; init; }
+
+    /// <summary>True if consumers are sent to followers. Whoever maps addresses to racks wants that, unless a selector is set.</summary>
+    public bool FollowersServe => Settings.Fetch.NamesSelector ? Settings.Fetch.IsRackAware : !ClientRacks.IsEmpty;
+
+    /// <summary>The requests to the object store. They can change at any time.</summary>
+    public required StoreRequests StoreRequests { get; init; }
+
+    /// <summary>Returns the time since this node has started.</summary>
+    public required Func<TimeSpan> ReadUptime { get; init; }
+
     /// <summary>The quotas of the metadata.</summary>
     public QuotaRules Quotas { get; init; } = QuotaRules.None;
 
@@ -90,6 +103,10 @@ internal sealed record BrokerView
     /// <summary>Returns how many connections per second an address may open, or infinity.</summary>
     public double ConnectionsPerSecond(IPAddress address) => Quotas.ConnectionsPerSecond(address, LimitedHosts.NamesOf(address));
 
+    /// <summary>Compares the rack of a client's address with this broker's. Produce and ShareFetch requests name no rack.</summary>
+    public RackDistance DistanceOf(RequestContext context) =>
+        RackCounters.Compare(Settings.Rack, context.Connection.Place.FindRack(ClientRacks));
+
     /// <summary>Returns the name of a topic, or null if the metadata doesn't have it.</summary>
     public string? FindTopicName(Uuid id) => Image.Topics.Find(id)?.Name;
 
@@ -100,12 +117,16 @@ internal sealed record BrokerView
         if (fromFile.TryGetValue("listeners", out string? listeners)) fromFile.TryAdd("advertised.listeners", listeners);
         var layers = new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, fromFile);
         var lookups = new HostLookups(seams.Scheduler, seams.Transport, fault);
+        long startedAt = seams.Scheduler.Time.GetTimestamp();
         return new BrokerView
         {
             Settings = settings,
             ClusterId = clusterId,
             Loggers = seams.Loggers,
             Standing = seams.Standing,
+            ClientRacks = ClientRacks.None.Follow(layers),
+            StoreRequests = seams.StoreRequests,
+            ReadUptime = () => seams.Scheduler.Time.GetElapsedTime(startedAt),
             Lookups = lookups,
             LimitedHosts = new LimitedHosts(lookups, layers, seams.Loggers.Network),
             Authorizer = settings.Authorization is { } checks ? new NodeAuthorizer(checks, seams.Loggers.Authorizer) : null,

@@ -24,6 +24,7 @@ internal sealed class PublishedView(BrokerView initial)
             NamedAsDemoted =
                 ReferenceEquals(image.Configs, before.Image.Configs) ? before.NamedAsDemoted : DemotedBrokers.Of(image.Configs),
             TopicSettings = topicSettings,
+            ClientRacks = before.ClientRacks.Follow(topicSettings.Layers),
             Topics = topics,
             Quotas = before.Quotas.With(image, delta?.ChangedQuotas ?? []),
         };

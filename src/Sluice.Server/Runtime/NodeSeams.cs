@@ -56,6 +56,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     /// <summary>Shows which I/O of one node is unfinished. Seams from <see cref="WithOwnMemory"/> don't share it.</summary>
     internal IoWatch Io { get; private init; } = new();
 
+    /// <summary>Counts what one node asks of a cloud store. Seams from <see cref="WithOwnMemory"/> don't share it.</summary>
+    internal StoreRequests StoreRequests { get; private init; } = new();
+
     /// <summary>False for stepped nodes that don't ask for it, because its lane and its requests change what a seed does.</summary>
     internal bool KeepsAuditLog { get; init; } = true;
 
@@ -66,6 +69,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     internal NodeSeams WithOwnMemory()
     {
         var memory = new MemoryShares(MemoryBytes);
-        return this with { Memory = memory, MemoryWarnings = new MemoryWarnings(memory.Ledger, Log), Standing = new(), Io = new() };
+        return this with
+        {
+            Memory = memory, MemoryWarnings = new MemoryWarnings(memory.Ledger, Log), Standing = new(), Io = new(), StoreRequests = new(),
+        };
     }
 }

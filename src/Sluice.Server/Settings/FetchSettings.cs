@@ -1,3 +1,5 @@
+using Sluice.Metadata.Configs;
+
 namespace Sluice.Server.Settings;
 
 /// <summary>Limits of fetch requests and of descriptions.</summary>
@@ -17,17 +19,21 @@ public sealed record FetchSettings
     /// </summary>
     public required bool IsRackAware { get; init; }
 
+    /// <summary>True if <c>replica.selector.class</c> is set.</summary>
+    internal bool NamesSelector { get; init; }
+
     internal static FetchSettings Read(SettingReader settings) => new()
     {
         MaxBytes = settings.Int("fetch.max.bytes"),
         SessionCacheSlots = settings.Int("max.incremental.fetch.session.cache.slots"),
         IsRackAware = ReadSelector(settings),
+        NamesSelector = !string.IsNullOrEmpty(settings.String(ReplicaSelector.Setting)),
         DescribePartitionsLimit = settings.Int("max.request.partition.size.limit"),
     };
 
     private static bool ReadSelector(SettingReader settings)
     {
-        const string name = "replica.selector.class";
+        const string name = ReplicaSelector.Setting;
         string chosen = settings.String(name) ?? "";
         if (chosen.EndsWith(".RackAwareReplicaSelector", StringComparison.Ordinal)) return true;
         if (chosen.Length > 0 && !chosen.EndsWith(".LeaderSelector", StringComparison.Ordinal))

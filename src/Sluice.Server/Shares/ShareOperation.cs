@@ -4,6 +4,7 @@ using Sluice.Coordination.Sharing;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
+using Sluice.Server.Network.Counters;
 using Sluice.Server.Replicas;
 
 namespace Sluice.Server.Shares;
@@ -212,6 +213,7 @@ internal sealed class ShareOperation(ShareLoop loop, RequestContext context, Sha
             bytes += region.Value.Length;
             session.CountActivity(context, partition.Key.TopicId, region.Value.Length);
         }
+        context.Loop.Counters.Racks.Add(TrafficKind.Consume, loop.Delivery.View.DistanceOf(context), bytes);
         return IsThrottled(bytes) || bytes > 0;
     }
 

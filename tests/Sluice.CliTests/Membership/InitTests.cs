@@ -32,6 +32,17 @@ public sealed class InitTests : IDisposable
         Assert.Equal(("true", "west"), (values["sluice.balance.enable"], values["broker.rack"]));
     }
 
+    [Theory]
+    [InlineData("a.test/east", true)]
+    [InlineData("a.test", false)]
+    [InlineData("a.test/east --override replica.selector.class=org.apache.kafka.common.replica.LeaderSelector", false)]
+    public void Nodes_with_racks_serve_consumers_nearby_unless_that_is_overridden(string arguments, bool isRackAware)
+    {
+        Run($"init {arguments}");
+
+        Assert.Equal(isRackAware, Load("c/node-1").Fetch.IsRackAware);
+    }
+
     [Fact]
     public void A_node_that_has_lost_its_disk_can_join_but_never_founds_again()
     {

@@ -135,6 +135,18 @@ public sealed class PodTests
         static string FailureOf(ChartRelease release) => Assert.Throws<CommandFailedException>(() => SettingsOf(release)).Message;
     }
 
+    [Fact]
+    public void Pods_with_racks_serve_consumers_nearby_unless_the_settings_say_otherwise()
+    {
+        const string name = "replica.selector.class";
+        Assert.Null(SelectorOf(Four, rack: null));
+        Assert.EndsWith(".RackAwareReplicaSelector", SelectorOf(Four, "a"), StringComparison.Ordinal);
+        Assert.Equal("mine", SelectorOf(Four with { Settings = new() { [name] = "mine" } }, "a"));
+
+        static string? SelectorOf(ChartRelease release, string? rack) => new PodSettings(release, new Dictionary<string, string>())
+            .ForNode(release.FindPod("kafka-broker-3"), "::1", rack).ToDictionary().GetValueOrDefault(name);
+    }
+
     private static Dictionary<string, string> SettingsOf(ChartRelease release, params (string User, string Password)[] users) =>
         new PodSettings(release, users.ToDictionary()).ForNode(release.FindPod("kafka-broker-3"), "fd00::7", rack: null).ToDictionary();
 }

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Configs;
 using Sluice.Metadata.Keeping;
 using Sluice.Metadata.Voters;
 
@@ -59,7 +60,7 @@ internal sealed record NewNode(int Id, NodePlace Place)
     public string FormatSettings(IEnumerable<string> controllers) => $"""
         # Relative paths of log directories and certificates begin in this folder.
         node.id={Id}
-        process.roles=broker,controller{(Place.Rack is null ? "" : $"\nbroker.rack={Place.Rack}")}
+        process.roles=broker,controller{FormatRack()}
         controller.quorum.bootstrap.servers={string.Join(',', controllers)}
 
         listeners={FormatListeners(Place.Bound)}
@@ -82,6 +83,10 @@ internal sealed record NewNode(int Id, NodePlace Place)
         super.users=User:{Administrator};User:{Subject}
 
         """;
+
+    /// <summary>Each leader decides alone, so a node with the selector can join nodes without it. A shared setting overrides it.</summary>
+    private string FormatRack() =>
+        Place.Rack is null ? "" : $"\nbroker.rack={Place.Rack}\n{ReplicaSelector.Setting}={ReplicaSelector.RackAware}";
 
     private static string FormatListeners(NodePlace at) =>
         $"CLIENTS://{at.ClientAddress},BROKERS://{at.BrokerAddress},CONTROLLER://{at.ControllerAddress}";

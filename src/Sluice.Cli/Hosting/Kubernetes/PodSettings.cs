@@ -62,6 +62,7 @@ internal sealed class PodSettings(ChartRelease release, IReadOnlyDictionary<stri
         Fix("controller.quorum.auto.join.enable", pod.IsController ? "true" : "false");
         Fix(OwnSettings.HttpListeners, $"http://:{Pod.HttpPort}");
         if (rack is not null) Fix("broker.rack", rack);
+        if (rack is not null) properties.SetDefault(ReplicaSelector.Setting, ReplicaSelector.RackAware, Origin);
         foreach ((string name, string value) in ListSecurity(listeners.Select(static listener => listener.Name)))
             properties.SetDefault(name, value, Origin);
         return properties;

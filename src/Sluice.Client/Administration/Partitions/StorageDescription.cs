@@ -6,6 +6,9 @@ public sealed record StorageDescription
     /// <summary>The release of Sluice that the broker runs, such as 0.3.0, or null if it is too old to tell.</summary>
     public string? BrokerVersion { get; init; }
 
+    /// <summary>Its traffic by rack and its requests to the object store, or null if it is too old to count them.</summary>
+    public UsageDescription? Usage { get; init; }
+
     /// <summary>The replicas that are damaged now.</summary>
     public IReadOnlyList<DamageDescription> Damage { get; init; } = [];
 

@@ -34,6 +34,8 @@ internal sealed class LoopCounters
 
     public TransactionCounters Transactions { get; } = new();
 
+    public RackCounters Racks { get; } = new();
+
     public SoftwareCounts Software { get; } = new();
 
     public RefusedClients RefusedClients { get; } = new();

@@ -12,7 +12,7 @@ internal static class RemoteStores
     {
         if (settings.RemoteStore is not { } address) return null;
         if (address.Kind == StoreKind.Folder) return new FolderStore(seams.Disk, address.Place);
-        if (seams.OpenCloudStore is { } open) return open(address);
+        if (seams.OpenCloudStore is { } open) return new CountedStore(open(address), seams.StoreRequests);
         const string name = RemoteStoreSettings.Url;
         string message = $"Only the program sluice can reach {address}. Set {name} to a folder.";
         throw new SettingsException([new SettingProblem(name, message, settings.Properties.OriginOf(name))]);
