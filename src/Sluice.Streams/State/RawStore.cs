@@ -1,0 +1,102 @@
+namespace Sluice.Streams.State;
+
+/// <summary>A store as its task sees it: the committed entries with the changes of the open transaction. One thread uses it.</summary>
+internal sealed class RawStore
+{
+    private readonly ChangeBuffer _changes;
+    private readonly Overlay _entries;
+    private readonly List<Cell> _found = [];
+    private byte[] _changelogKey = [];
+
+    // No entry has a lower id. So asking for due timers costs nothing, and passes no tombstone twice.
+    private EntryId _floor = EntryId.Min;
+
+    public RawStore(CommittedStore committed)
+    {
+        Committed = committed;
+        _changes = new ChangeBuffer(committed.Description.IsTimeOrdered);
+        _entries = new Overlay(_changes.Entries, committed);
+    }
+
+    public CommittedStore Committed { get; }
+
+    /// <summary>The highest time that was ever written, or −1.</summary>
+    public long MaxTime => Math.Max(_changes.MaxTime, Committed.MaxTime);
+
+    public long PendingBytes => _changes.Entries.HeapBytes;
+
+    public bool TryGet(ReadOnlySpan<byte> key, long time, long tag, out Cell cell) => _entries.TryGet(key, time, tag, out cell);
+
+    /// <summary>Returns the cells of a key between two times, both included. The list is valid until the next call of any member.</summary>
+    public List<Cell> Read(ReadOnlySpan<byte> key, long from, long to)
+    {
+        _found.Clear();
+        _entries.Read(key, from, to, _found);
+        return _found;
+    }
+
+    /// <summary>Finds the first entry at or after an id, if its time is at most <paramref name="to"/>.</summary>
+    public bool TrySeek(EntryId from, long to, out RawEntry entry)
+    {
+        entry = default;
+        if (Math.Max(from.Time, _floor.Time) > to) return false;
+
+        bool isFirst = from.CompareTo(_floor) <= 0;
+        bool isFound = _entries.TrySeek(isFirst ? _floor : from, out entry);
+        if (isFirst) _floor = isFound ? entry.Id : EntryId.Max;
+        return isFound && entry.Cell.Time <= to;
+    }
+
+    public void Put(ReadOnlySpan<byte> key, long time, long tag, ReadOnlySpan<byte> value, long timestamp)
+    {
+        EntryId id = _changes.Set(key, time, tag, timestamp, value, isTombstone: false);
+        if (id.CompareTo(_floor) < 0) _floor = id;
+    }
+
+    /// <summary>Adds a value after those that the key has at this time.</summary>
+    public void Append(ReadOnlySpan<byte> key, long time, ReadOnlySpan<byte> value)
+    {
+        List<Cell> earlier = Read(key, time, time);
+        Put(key, time, earlier.Count == 0 ? 0 : earlier[^1].Tag + 1, value, time);
+    }
+
+    public void Delete(ReadOnlySpan<byte> key, long time, long tag, long timestamp) =>
+        _changes.Set(key, time, tag, timestamp, [], isTombstone: true);
+
+    public void BeginRecord() => _changes.BeginRecord();
+
+    public void UndoRecord()
+    {
+        _changes.UndoRecord();
+        _floor = EntryId.Min;
+    }
+
+    /// <summary>Writes one record for each changed entry, however often it was changed.</summary>
+    public void WriteChanges(IChangelogWriter writer)
+    {
+        StoreKind kind = Committed.Description.Kind;
+        foreach (Row row in _changes.Entries.Rows)
+        {
+            int length = row.Key.Length + ChangelogFormat.ExtraBytes(kind);
+            if (_changelogKey.Length < length) _changelogKey = new byte[2 * length];
+            foreach (ref readonly Cell cell in row.Cells)
+            {
+                ChangelogFormat.Write(kind, new EntryId(row.Key, cell.Time, cell.Tag), _changelogKey);
+                writer.Write(Committed.Partition, _changelogKey.AsMemory(0, length), cell.Value, cell.Timestamp);
+            }
+        }
+    }
+
+    public void Commit(Func<TopicPartition, long> lastWrittenOffset, long writtenAtMs)
+    {
+        long offset = _changes.Entries.Count > 0 ? lastWrittenOffset(Committed.Partition) + 1 : Committed.Position.Offset;
+        Committed.Commit(_changes, offset, writtenAtMs);
+        _changes.Clear();
+    }
+
+    public void Abort()
+    {
+        _changes.Clear();
+        _floor = EntryId.Min;
+    }
+}
