@@ -1,3 +1,4 @@
+using Sluice.Cli.Engines.Costs;
 using Sluice.Cli.Support.Terminals.Tables;
 using static Sluice.Cli.Support.Terminals.HumanText;
 
@@ -13,7 +14,7 @@ internal sealed class CapacityPlan(Workload load)
     private const double ProcessMemory = GiB, CachedSeconds = 30;
 
     /// <summary>How much of a disk, a network or a core is planned to be used. The alarm for disks fires at 80 %.</summary>
-    private const double Usable = 0.7;
+    private const double Usable = CostModel.DiskFill;
 
     private double Written => load.Rate * (load.RecordSize + RecordOverhead + (BatchOverhead / load.RecordsPerBatch));
 
@@ -24,7 +25,7 @@ internal sealed class CapacityPlan(Workload load)
     private double Partitions => Math.Ceiling(Math.Max(PeakRate / load.ConsumerRate, PeakWritten / PartitionRate));
 
     /// <summary>Only whole segments are deleted, so each replica may keep one more than its retention needs.</summary>
-    private double Disk => ((Written * load.Retention.TotalSeconds) + (Partitions * SegmentSize)) * load.Replicas / Usable;
+    private double Disk => ((Written * load.DiskRetention.TotalSeconds) + (Partitions * SegmentSize)) * load.Replicas / Usable;
 
     private double NetworkIn => PeakWritten * load.Replicas;
 
@@ -38,6 +39,11 @@ internal sealed class CapacityPlan(Workload load)
     private double BrokersForNetwork => Math.Ceiling(Math.Max(NetworkIn, NetworkOut) / Usable / load.BrokerNetwork) + Spare;
 
     private double Brokers => Math.Max(load.Replicas, Math.Max(BrokersForDisk, BrokersForNetwork));
+
+    public PlannedUsage SpreadOver(int zones) => new(Written, Disk * Usable, Brokers, load.Replicas, load.Groups, zones)
+    {
+        TieredRetention = load.LocalRetention is null ? null : load.Retention,
+    };
 
     /// <summary>Returns each result with the arithmetic that leads to it.</summary>
     public Table ToTable()
@@ -56,7 +62,7 @@ internal sealed class CapacityPlan(Workload load)
             .Add("partitions, at least", Count(Partitions),
                 $"the larger of {PeakRate:#,0.###}/s ÷ {load.ConsumerRate:#,0.###}/s and {peak} ÷ {FormatSize(PartitionRate)}/s")
             .Add("disk", Size(Disk),
-                $"({FormatSize(Written)}/s × {FormatDuration(load.Retention)} + {Partitions:N0} × {FormatSize(SegmentSize)}) "
+                $"({FormatSize(Written)}/s × {FormatDuration(load.DiskRetention)} + {Partitions:N0} × {FormatSize(SegmentSize)}) "
                 + $"× {replicas} ÷ {Usable:P0}")
             .Add("brokers for the disk", Count(BrokersForDisk), $"{FormatSize(Disk)} ÷ {FormatSize(load.BrokerDisk)}")
             .Add("brokers for the network", Count(BrokersForNetwork),

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Engines.Costs;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection;
@@ -25,7 +26,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
     private ClusterDescription? _cluster;
 
     /// <summary>Returns the findings as they come, but always in the same order.</summary>
-    public async IAsyncEnumerable<Finding> RunAsync()
+    public async IAsyncEnumerable<Finding> RunAsync(Prices prices)
     {
         properties.Set(ChosenCluster.AddressSetting, bootstrap.Address);
         yield return (await CheckAsync(IdentityCheck, LookAtLog, IdentifyAsync))[0];
@@ -46,6 +47,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Storage)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Clients)),
             .. CoordinatorTopic.All.Select(topic => CheckTopicAsync(topic, health)),
+            CheckCostAsync(cluster, prices),
         ];
         foreach (Task<Finding[]> check in checks)
         {
@@ -138,6 +140,12 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             bool grows = settings.GetValueOrDefault(ReplicationGrowth.EnableSetting)?.Value == "true";
             return [topic.Judge(grows ? ReplicationGrowth.Raise(factor, brokers) : factor, brokers)];
         });
+    }
+
+    private async Task<Finding[]> CheckCostAsync(ClusterDescription cluster, Prices prices)
+    {
+        await using KafkaClient client = properties.CreateClient<ClientConfig>(Output.Nowhere);
+        return CostFindings.Judge(await new UsageReader(client.Admin, limit).ReadAsync(cluster), prices);
     }
 
     /// <summary>Runs a check, and turns its failure into a finding.</summary>

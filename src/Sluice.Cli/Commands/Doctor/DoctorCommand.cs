@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using Sluice.Base.Linux;
+using Sluice.Cli.Commands.Capacity;
 using Sluice.Cli.Commands.Doctor.Migration;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Engines.Costs;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
@@ -20,6 +22,7 @@ internal sealed class DoctorCommand : FriendlyCommand
 
     private static readonly TimeSpan LongestLimit = TimeSpan.FromHours(1);
 
+    private readonly PriceOption _prices = new();
     private readonly Option<string?> _timeout = new("--timeout")
     {
         HelpName = "DURATION", Description = "How long one step may take. Default: 3s.",
@@ -29,6 +32,7 @@ internal sealed class DoctorCommand : FriendlyCommand
         : base("doctor", "Finds out why a cluster can't be reached or doesn't work.", SharedFlags.Cluster | SharedFlags.Output)
     {
         Add(_timeout);
+        Add(_prices);
         Add(new MigrateCommand());
         SetAction(static _ => { }); // Without an action, the parser would demand a subcommand.
         Remarks = "It changes nothing. The exit code is 0 if there are at most warnings (!), 2 for wrong settings,\n"
@@ -46,7 +50,7 @@ internal sealed class DoctorCommand : FriendlyCommand
         if (limit <= TimeSpan.Zero || limit > LongestLimit) throw CommandFailedException.Usage("--timeout must be between 1ms and 1h.");
         bool isForPeople = !run.HasFormat || run.Format == OutputFormat.Table;
         List<Finding> findings = [];
-        await foreach (Finding finding in ExamineAsync(run.ChooseCluster(), limit))
+        await foreach (Finding finding in ExamineAsync(run.ChooseCluster(), limit, _prices.Read(run)))
         {
             findings.Add(finding);
             if (isForPeople) run.Terminal.Out.WriteLine(finding.Format(run.OutColors));
@@ -62,7 +66,7 @@ internal sealed class DoctorCommand : FriendlyCommand
             : ExitCode.Unreachable;
     }
 
-    private static async IAsyncEnumerable<Finding> ExamineAsync(ChosenCluster chosen, TimeSpan limit)
+    private static async IAsyncEnumerable<Finding> ExamineAsync(ChosenCluster chosen, TimeSpan limit, Prices prices)
     {
         Finding[] settings = await CheckSettingsAsync(chosen);
         foreach (Finding finding in settings) yield return finding;
@@ -86,7 +90,7 @@ internal sealed class DoctorCommand : FriendlyCommand
         // The examination begins while silent addresses are still waited for.
         Task<List<Finding>>? examining = working is null
             ? null
-            : new ClusterExamination(chosen.Properties.Copy(), working, limit).RunAsync().ToListAsync().AsTask();
+            : new ClusterExamination(chosen.Properties.Copy(), working, limit).RunAsync(prices).ToListAsync().AsTask();
 
         // A client needs only one address that works.
         foreach (Finding finding in (await Task.WhenAll(probes)).SelectMany(PortFindings.JudgeBootstrap))

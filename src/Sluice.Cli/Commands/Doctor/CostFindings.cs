@@ -1,0 +1,39 @@
+using Sluice.Cli.Engines.Costs;
+using Sluice.Cli.Support.Terminals;
+
+namespace Sluice.Cli.Commands.Doctor;
+
+/// <summary>Names the dearest mistake. Cost is never a problem, because clients work, and small amounts are not worth a warning.</summary>
+internal static class CostFindings
+{
+    private const string Check = "cost";
+    private const double LeastDollars = 100, LeastShare = 0.05;
+
+    private static readonly TimeSpan LeastPeriod = TimeSpan.FromMinutes(1);
+
+    public static Finding[] Judge(CountedUsage counted, Prices prices)
+    {
+        BillLine total = CostModel.Bill(counted.ToUsage(), prices)[^1];
+        TimeSpan period = counted.FindShortestPeriod();
+        bool trustsRates = period >= LeastPeriod;
+        List<string> caveats = [.. counted.ExplainGaps()];
+        if (counted.Counts.Count > 0)
+        {
+            caveats.Insert(0, trustsRates
+                ? $"Traffic is the mean of at least {HumanText.FormatDuration(period)}."
+                : "A broker has just started, so traffic is not judged yet.");
+        }
+
+        // What is small is decided at the default prices, so that it doesn't depend on the currency.
+        Saving[] inDollars = new Savings(counted, new Prices()).Find(trustsRates);
+        string[] large = [.. from saving in inDollars where saving.Monthly >= LeastDollars select saving.Kind];
+        Saving? dearest = new Savings(counted, prices).Find(trustsRates).FirstOrDefault(saving => large.Contains(saving.Kind));
+        if (dearest is not null && dearest.Monthly >= total.AtLeast * LeastShare)
+            return [Finding.Warning(Check, Join(dearest.Describe(prices)), dearest.Remedy) with { Kind = dearest.Kind }];
+        if (counted.CountZones() < 2) return [];
+        string assurance = total.IsComplete ? "No expensive mistake was found." : "What is known shows no expensive mistake.";
+        return [Finding.Ok(Check, Join(assurance))];
+
+        string Join(string message) => string.Join(' ', caveats.Prepend(message));
+    }
+}
