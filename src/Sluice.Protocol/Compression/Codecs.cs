@@ -49,7 +49,7 @@ public static class Codecs
         CompressionType.Gzip => GzipCodec.Compress(level, source, into),
         CompressionType.Snappy => SnappyCodec.Compress(source, into),
         CompressionType.Lz4 => Lz4Codec.Compress(level, source, into),
-        CompressionType.Zstd => ZstdCodec.Compress(level, source, into),
+        CompressionType.Zstd => ZstdCodec.Compress(level, source, into, LinkedZstd.IsLinked),
         _ => throw new ArgumentOutOfRangeException(nameof(codec), codec, "The codec is unknown."),
     };
 

@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
+using ZstdSharp.Unsafe;
 
 namespace Sluice.Protocol.Compression;
 
 /// <summary>
-/// The decompressor of Zstandard's own C library, which is faster than ZstdSharp's translation of it. Only the native program may contain
-/// it (Sluice.Cli's Zstd.props). Packages and other builds never load it.
+/// Zstandard's own C library, which is faster than ZstdSharp's translation of it. Only the native program may contain it
+/// (Sluice.Cli's Zstd.props). Packages and other builds never load it.
 /// </summary>
 internal static unsafe partial class LinkedZstd
 {
@@ -22,4 +23,29 @@ internal static unsafe partial class LinkedZstd
     /// <summary>Sizes and errors are those of ZstdSharp.</summary>
     [LibraryImport(Library, EntryPoint = "ZSTD_decompressDCtx")]
     public static partial nuint Decompress(void* context, byte* into, nuint room, byte* frame, nuint size);
+
+    [LibraryImport(Library, EntryPoint = "ZSTD_decompressBegin")]
+    public static partial nuint BeginFrame(void* context);
+
+    [LibraryImport(Library, EntryPoint = "ZSTD_nextSrcSizeToDecompress")]
+    public static partial nuint NextPartSize(void* context);
+
+    [LibraryImport(Library, EntryPoint = "ZSTD_nextInputType")]
+    public static partial ZSTD_nextInputType_e NextPartType(void* context);
+
+    [LibraryImport(Library, EntryPoint = "ZSTD_decompressContinue")]
+    public static partial nuint DecompressPart(void* context, byte* into, nuint room, byte* part, nuint size);
+
+    [LibraryImport(Library, EntryPoint = "ZSTD_createCCtx")]
+    public static partial void* CreateCompressor();
+
+    [LibraryImport(Library, EntryPoint = "ZSTD_freeCCtx")]
+    public static partial nuint FreeCompressor(void* compressor);
+
+    [LibraryImport(Library, EntryPoint = "ZSTD_sizeof_CCtx")]
+    public static partial nuint SizeOfCompressor(void* compressor);
+
+    /// <inheritdoc cref="Decompress"/>
+    [LibraryImport(Library, EntryPoint = "ZSTD_compressCCtx")]
+    public static partial nuint Compress(void* compressor, byte* into, nuint room, byte* source, nuint size, int level);
 }

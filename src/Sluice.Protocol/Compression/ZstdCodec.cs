@@ -5,7 +5,7 @@ using ZstdSharp.Unsafe;
 namespace Sluice.Protocol.Compression;
 
 /// <summary>
-/// Zstandard, by ZstdSharp. A frame that fits into its window is decompressed in one call, directly into the buffer, so that no memory is
+/// Zstandard, by ZstdSharp or libzstd. A frame that fits into its window is decompressed directly into the buffer, so that no memory is
 /// allocated for the window that it asks for.
 /// </summary>
 internal static unsafe class ZstdCodec
@@ -45,7 +45,7 @@ internal static unsafe class ZstdCodec
         }
     }
 
-    public static bool Compress(int level, ReadOnlySpan<byte> source, BoundedBuffer into)
+    public static bool Compress(int level, ReadOnlySpan<byte> source, BoundedBuffer into, bool usesLinked)
     {
         int room = (int)Math.Min(Methods.ZSTD_compressBound((nuint)source.Length), (nuint)(into.Limit - into.Length));
         into.TryReserve(room);
@@ -56,7 +56,9 @@ internal static unsafe class ZstdCodec
         {
             int effectiveLevel = level == Codecs.DefaultLevel ? DefaultLevel : level;
             if (source.Length > LargeInput) effectiveLevel = Math.Min(effectiveLevel, HighestLevelForLarge);
-            written = Methods.ZSTD_compressCCtx(contexts.Compressor, to, (nuint)room, from, (nuint)source.Length, effectiveLevel);
+            written = usesLinked
+                ? LinkedZstd.Compress(contexts.LinkedCompressor(), to, (nuint)room, from, (nuint)source.Length, effectiveLevel)
+                : Methods.ZSTD_compressCCtx(contexts.Compressor, to, (nuint)room, from, (nuint)source.Length, effectiveLevel);
         }
         ZstdContexts.ReturnAfterCompressing(contexts);
         if (Methods.ZSTD_isError(written)) return false;
@@ -89,7 +91,7 @@ internal static unsafe class ZstdCodec
                 into.TryReserve(room);
                 OperationStatus status = (ulong)room > header.windowSize
                     ? DecompressThroughWindow(ref streaming, frame, into.Free[..room], out int written)
-                    : DecompressAtOnce(start, size, into.Free[..room], usesLinked, out written);
+                    : DecompressAtOnce(start, size, header.blockSizeMax, into.Free[..room], usesLinked, out written);
                 if (status == OperationStatus.Done)
                 {
                     into.Advance(written);
@@ -105,15 +107,17 @@ internal static unsafe class ZstdCodec
         }
     }
 
-    private static OperationStatus DecompressAtOnce(byte* frame, nuint size, Span<byte> into, bool usesLinked, out int written)
+    private static OperationStatus DecompressAtOnce(
+        byte* frame, nuint size, uint maxBlockSize, Span<byte> into, bool usesLinked, out int written)
     {
         ZstdContexts contexts = ZstdContexts.Rent();
         nuint result;
         fixed (byte* to = into)
         {
-            result = usesLinked
-                ? LinkedZstd.Decompress(contexts.LinkedDecompressor(), to, (nuint)into.Length, frame, size)
-                : Methods.ZSTD_decompressDCtx(contexts.Decompressor, to, (nuint)into.Length, frame, size);
+            var decoder = new ZstdDecoder(contexts, usesLinked);
+            result = into.Length <= maxBlockSize
+                ? decoder.DecompressInOneCall(to, (nuint)into.Length, frame, size)
+                : decoder.DecompressByBlocks(to, (nuint)into.Length, frame, size);
         }
         ZstdContexts.Return(contexts);
         written = (int)result;

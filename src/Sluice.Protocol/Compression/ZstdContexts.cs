@@ -11,11 +11,16 @@ internal sealed unsafe class ZstdContexts : IDisposable
     /// <summary>A compressor that grew beyond this, for a large batch at a high level, is freed instead of kept.</summary>
     private const int MaxKeptBytes = 16 << 20;
 
+    /// <summary>Each busy thread needs a pair, but only a few may keep more memory than the default level takes.</summary>
+    private const int MaxKept = 128, MaxKeptLarge = 8, LargeBytes = 2 << 20;
+
     private const string NoMemory = "There is no memory for a Zstandard codec.";
 
-    private static readonly ZstdContexts?[] Kept = new ZstdContexts?[8];
+    private static readonly ZstdContexts?[] Kept = new ZstdContexts?[MaxKept];
 
     private void* _linkedDecompressor;
+    private void* _linkedCompressor;
+    private nuint _compressorBytes;
 
     private ZstdContexts()
     {
@@ -38,6 +43,14 @@ internal sealed unsafe class ZstdContexts : IDisposable
         return _linkedDecompressor;
     }
 
+    /// <summary>Returns the compressor of <see cref="LinkedZstd"/>, which is created at the first call.</summary>
+    public void* LinkedCompressor()
+    {
+        if (_linkedCompressor is null) _linkedCompressor = LinkedZstd.CreateCompressor();
+        if (_linkedCompressor is null) throw new InvalidOperationException(NoMemory);
+        return _linkedCompressor;
+    }
+
     public static ZstdContexts Rent()
     {
         for (int i = 0; i < Kept.Length; i++)
@@ -47,14 +60,17 @@ internal sealed unsafe class ZstdContexts : IDisposable
 
     public static void ReturnAfterCompressing(ZstdContexts contexts)
     {
-        if (Methods.ZSTD_sizeof_CCtx(contexts.Compressor) <= MaxKeptBytes) Return(contexts);
+        contexts._compressorBytes = Methods.ZSTD_sizeof_CCtx(contexts.Compressor);
+        if (contexts._linkedCompressor is not null) contexts._compressorBytes += LinkedZstd.SizeOfCompressor(contexts._linkedCompressor);
+        if (contexts._compressorBytes <= MaxKeptBytes) Return(contexts);
         else contexts.Dispose();
     }
 
     public static void Return(ZstdContexts contexts)
     {
-        for (int i = 0; i < Kept.Length; i++)
-            if (Interlocked.CompareExchange(ref Kept[i], contexts, null) is null) return;
+        int slots = contexts._compressorBytes > LargeBytes ? MaxKeptLarge : MaxKept;
+        for (int i = 0; i < slots; i++)
+            if (Kept[i] is null && Interlocked.CompareExchange(ref Kept[i], contexts, null) is null) return;
         contexts.Dispose();
     }
 
@@ -70,5 +86,6 @@ internal sealed unsafe class ZstdContexts : IDisposable
         _ = Methods.ZSTD_freeCCtx(Compressor);
         _ = Methods.ZSTD_freeDCtx(Decompressor);
         if (_linkedDecompressor is not null) _ = LinkedZstd.FreeContext(_linkedDecompressor);
+        if (_linkedCompressor is not null) _ = LinkedZstd.FreeCompressor(_linkedCompressor);
     }
 }

@@ -22,7 +22,12 @@ public sealed class LinkedZstdTests
         for (int sample = 0; sample < 100; sample++)
         {
             byte[] plain = SampleBytes.Make(random);
-            byte[] sound = CodecTests.Compress(CompressionType.Zstd, plain);
+            linked.Clear(int.MaxValue);
+            managed.Clear(plain.Length);
+            Assert.True(ZstdCodec.Compress(Codecs.DefaultLevel, plain, linked, usesLinked: true));
+            byte[] sound = linked.Written.ToArray();
+            Assert.Equal(CodecStatus.Ok, ZstdCodec.Decompress(sound, managed, usesLinked: false));
+            Assert.True(managed.Written.SequenceEqual(plain));
             for (int copy = 0; copy < (plain.Length > 5000 ? 4 : 100); copy++)
             {
                 byte[] frame = [.. sound];

@@ -35,6 +35,18 @@ public class ZstdTests
         Assert.Equal(CodecStatus.Malformed, Decompress(all[..(frame.Length + skippable.Length - 1)]).Status);
     }
 
+    [Theory]
+    [InlineData(1, 128 << 10, CodecStatus.Ok)]
+    [InlineData(1, (128 << 10) + 1, CodecStatus.Malformed)]
+    [InlineData(2, 0, CodecStatus.Malformed)]
+    public void A_block_must_have_a_size_that_all_clients_accept(int type, int size, CodecStatus expected)
+    {
+        byte[] block = [.. BitConverter.GetBytes((size << 3) | (type << 1))[..3], .. size > 0 ? "x"u8 : []];
+        using var into = new BoundedBuffer(1 << 20);
+
+        Assert.Equal(expected, Codecs.Decompress(CompressionType.Zstd, [.. Header, 0x58, .. block, .. LastBlock], into));
+    }
+
     [Fact]
     public void A_wrong_checksum_is_refused()
     {
