@@ -1,7 +1,7 @@
 namespace Sluice.Server.Fetch;
 
 /// <summary>What a <see cref="FetchReader"/> has found in all partitions of a fetch.</summary>
-/// <param name="Bytes">The size of the records.</param>
+/// <param name="Bytes">The size of the records, with the partial batches that were left out.</param>
 /// <param name="MustRespond">True if there is something to report at once, such as an error.</param>
 /// <param name="IsCold">True if a partition can't be read without waiting for the disk.</param>
 /// <param name="NeedsStore">True if a partition can't be read without waiting for tiered storage.</param>

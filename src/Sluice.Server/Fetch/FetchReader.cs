@@ -50,7 +50,7 @@ internal static class FetchReader
             isCold |= target.Cold is not null;
             needsStore |= target.RemoteOffset is not null;
             if ((target.Records?.Length ?? target.Cold?.Length) is not { } length) continue;
-            bytes += length;
+            bytes += length + read.TrimmedBytes;
             files++;
         }
         return new FetchProgress(bytes, mustRespond || !canWait, isCold, needsStore, isBlocked);
@@ -77,6 +77,9 @@ internal static class FetchReader
 
         /// <summary>True if later segments have more to read. Waiting would not make the response larger then.</summary>
         public bool HasMoreSegments;
+
+        /// <inheritdoc cref="LogRead.TrimmedBytes"/>
+        public int TrimmedBytes;
 
         /// <summary>True if the session must hear of the next change.</summary>
         public bool Watches;
@@ -159,6 +162,7 @@ internal static class FetchReader
                 return;
             }
             Target.Records = read.Region;
+            TrimmedBytes = read.TrimmedBytes;
             Target.Cold = read.Cold;
             Target.RemoteOffset = read.RemoteOffset;
             if (read.RemoteOffset is not null) Target.Obstacle = ReadObstacle.Store;

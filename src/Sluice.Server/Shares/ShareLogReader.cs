@@ -38,7 +38,7 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
         Reading read = Read(offset, MaxBytes, wholeFirstBatch: true);
         if (read.Region is not { } region) return 0;
         region.File.Dispose();
-        return read.HasMoreSegments || region.Length >= MaxBytes ? int.MaxValue : region.Length;
+        return read.HasMoreSegments || region.Length + read.TrimmedBytes >= MaxBytes ? int.MaxValue : region.Length;
     }
 
     /// <summary>Acquires records, of which some must be available, and returns the batches from the first of them to the last.</summary>
@@ -136,12 +136,14 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
         public long? RemoteOffset;
         public List<AbortedTxn>? Aborted;
         public bool HasMoreSegments;
+        public int TrimmedBytes;
 
         public void Run(PartitionLog log)
         {
             LogRead read = log.ReadCached(offset, maxBytes, wholeFirstBatch, end, nowMs, loaded);
             (Error, Region, Cold, RemoteOffset) = (read.Error, read.Region, read.Cold, read.RemoteOffset);
             if (Region is null) return;
+            TrimmedBytes = read.TrimmedBytes;
             HasMoreSegments = log.FindSegmentEnd(offset) < end;
             if (Aborted is not null && !log.TryCollectAborted(offset, read, Aborted)) Error = ErrorCode.KafkaStorageError;
         }

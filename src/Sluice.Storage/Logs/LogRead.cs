@@ -36,6 +36,12 @@ public readonly struct LogRead
     /// </summary>
     public FileRegion? Region { get; }
 
+    /// <summary>
+    /// The bytes within the size limit that were left out, so that <see cref="Region"/> ends with a whole batch. They count toward a
+    /// fetch's minimum, because waiting would not make the response larger.
+    /// </summary>
+    internal int TrimmedBytes { get; init; }
+
     /// <summary>What must be read from the disk before the read can be repeated, or null.</summary>
     public ColdBytes? Cold { get; }
 

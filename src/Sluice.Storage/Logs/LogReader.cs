@@ -172,13 +172,28 @@ internal sealed class LogReader(LogState state)
 
             if (MustCheck(segment, all, offset, isHere ? first : null, loaded)) return Check(index, offset, limits, out read);
             isTaken = length > 0;
-            if (isTaken) read = new LogRead(new FileRegion(lease, position, length, cached), state, segment.BaseOffset);
-            return isHere;
+            if (!isTaken) return isHere;
+            int whole = length == limits.MaxBytes ? MeasureWholeBatches(segment, lease, first, length, nowMs) : length;
+            var region = new FileRegion(lease, position, whole, Math.Min(cached, whole));
+            read = new LogRead(region, state, segment.BaseOffset) { TrimmedBytes = length - whole };
+            return true;
         }
         finally
         {
             if (!isTaken) lease.Dispose();
         }
+    }
+
+    /// <summary>Returns the length of a read that has reached its size limit, without the partial batch at its end.</summary>
+    private int MeasureWholeBatches(LogSegment segment, FileLease file, in BatchEntry first, int length, long nowMs)
+    {
+        int limit = first.Position + length;
+        if (limit == first.End || limit == segment.SizeBytes) return length;
+        int known = Math.Clamp(segment.Offsets.PositionBefore(limit + 1), first.End, limit);
+
+        // Not even what was loaded and evicted again is worth a wait here.
+        _guard.Begin(segment, file, nowMs, loaded: null);
+        return BatchBoundary.Find(_guard, first.Position, known, limit, segment.SizeBytes) - first.Position;
     }
 
     /// <summary>

@@ -176,12 +176,19 @@ public sealed class TimestampSearch
 
     private OffsetAtTimestamp? FindIn(LogSegment segment, long timestampMs, long fromOffset, bool isExact)
     {
+        long maxMs = MaxOf(segment).TimestampMs;
+        if (maxMs < timestampMs && maxMs >= segment.SearchedMaxTimestampMs) return null;
         try
         {
             using FileLease file = segment.Log.Acquire();
             int size = SizeOf(segment);
             IndexedPlace place = IsActive(segment) ? _activePlace : IndexedPlace.Before(segment, timestampMs);
-            if (MaxOf(segment).TimestampMs < timestampMs && place.IsRight(file, size, IndexedPlace.BatchesBehindLast)) return null;
+            if (maxMs < timestampMs && place.IsRight(file, size, IndexedPlace.BatchesBehindLast))
+            {
+                segment.SearchedMaxTimestampMs = maxMs;
+                return null;
+            }
+
             int start = place.TimestampMs < timestampMs && place.Position > 0 && place.IsRight(file, size) ? place.Position : 0;
             using var batches = new SegmentBatches(file, segment.BaseOffset, start, size, checkSums: false);
             for (long next = segment.BaseOffset; batches.MoveNext(); next = batches.Current.LastOffset + 1)

@@ -3,6 +3,12 @@ namespace Sluice.Storage.Segments;
 /// <content>Finds the first and the largest timestamp, which decide when the segment is rolled and deleted.</content>
 internal sealed partial class LogSegment
 {
+    /// <summary>
+    /// The largest timestamp when a search last found it confirmed by the batches. Appends keep it right, so it is in doubt again only if
+    /// it falls below this. Any lane may use it.
+    /// </summary>
+    public long SearchedMaxTimestampMs { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = long.MaxValue;
+
     /// <summary>Returns the largest timestamp and the last offset of the batch that has it, or −1 if no record has a timestamp.</summary>
     public (long TimestampMs, long Offset) MaxTimestamp()
     {

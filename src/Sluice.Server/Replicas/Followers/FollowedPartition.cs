@@ -10,6 +10,7 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
 {
     private Instant _requestedAt;
     private long _wantedBytes;
+    private int _requestedBytes;
 
     public Partition Partition => partition;
 
@@ -72,7 +73,10 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     public void OnRecords(int bytes, ReplicationSettings settings, Instant now)
     {
         bool mayGrow = settings.GrowsPartitionBytes && now.MsSince(_requestedAt) < settings.MaxWaitMs;
-        _wantedBytes = mayGrow && partition.FollowerThrottle is null ? 2L * bytes : 0;
+
+        // A response ends with a whole batch, so it may be full with little more than half of what was asked for.
+        int usedBytes = bytes > _requestedBytes / 2 ? Math.Max(bytes, _requestedBytes) : bytes;
+        _wantedBytes = mayGrow && partition.FollowerThrottle is null ? 2L * usedBytes : 0;
     }
 
     /// <summary>Creates the entry for a fetch request. Returns null if the replica can't follow now.</summary>
@@ -82,7 +86,7 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     public FetchRequestPartition? CreateRequest(int usualBytes, int mostBytes, Instant now)
     {
         int maxBytes = (int)Math.Max(usualBytes, Math.Min(_wantedBytes, mostBytes));
-        (_wantedBytes, _requestedAt) = (0, now);
+        (_wantedBytes, _requestedBytes, _requestedAt) = (0, maxBytes, now);
         if (partition.HasLostRecords) return null;
         var end = new LogEnd();
         partition.UseLog(ref end, static (log, _, ref found) =>

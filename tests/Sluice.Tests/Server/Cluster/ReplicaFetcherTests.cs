@@ -71,6 +71,21 @@ public sealed class ReplicaFetcherTests
     }
 
     [Fact]
+    public void A_response_that_is_full_with_one_batch_lets_the_next_grow_although_its_batches_are_larger()
+    {
+        Start(partitions: 1);
+        Follower.Process!.Held = static lane => lane.StartsWith("processor-", StringComparison.Ordinal);
+        _client.Produce(Topic, 0, Batches.Of("ends the fetch that waits"), acks: 1);
+        _cluster.RunUntil(static () => false, maxMs: 100);
+        for (int i = 0; i < 4; i++) _client.Produce(Topic, 0, Batches.Of(new string('x', 550_000 + i)), acks: 1);
+
+        Follower.Process.Held = null;
+
+        Assert.True(_cluster.RunUntil(() => Replica(Follower)!.Log!.LogEndOffset > 2));
+        Assert.Equal(5, Replica(Follower)!.Log!.LogEndOffset);
+    }
+
+    [Fact]
     public void A_partition_gets_no_more_than_the_settings_name()
     {
         Start(partitions: 1, ("replica.fetch.max.bytes", $"{Mib}"));

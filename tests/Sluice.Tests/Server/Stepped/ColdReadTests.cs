@@ -65,6 +65,17 @@ public sealed class ColdReadTests
     }
 
     [Fact]
+    public void A_response_ends_with_a_whole_batch_although_the_next_header_is_only_on_the_disk()
+    {
+        Produced("t", batches: 9, bytes: 550_000);
+        MakeCold();
+
+        FetchResponse response = _node.Connect().Fetch(Large(4 << 20));
+
+        Assert.Equal(7 * Batches.Of(new string('x', 550_000)).Length, response.Responses[0].Partitions[0].Records!.Length);
+    }
+
+    [Fact]
     public void Files_and_indexes_are_opened_on_another_lane_than_the_processor_loop()
     {
         Produced("t", batches: 30, bytes: 100_000, ("segment.bytes", "1048576"));
@@ -87,7 +98,7 @@ public sealed class ColdReadTests
 
         FetchResponse response = consumer.Fetch(Large(4 << 20));
 
-        Assert.Equal(4 << 20, response.Responses[0].Partitions[0].Records!.Length);
+        Assert.Equal(41 * Batches.Of(new string('x', 100_000)).Length, response.Responses[0].Partitions[0].Records!.Length);
         Assert.Equal(41, Batches.Read(response.Responses[0].Partitions[0].Records).Count);
     }
 
