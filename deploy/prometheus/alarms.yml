@@ -188,15 +188,21 @@ groups:
   - name: sluice-consumers
     rules:
       # Without the instance, so that the series goes on when another node becomes the coordinator.
+      # Nodes with sluice.metrics.partitions.enable=false have a sum for each topic instead.
       - record: sluice:group_offset
-        expr: max by (job, consumergroup, topic, partition) (kafka_consumergroup_current_offset{job=~"sluice.*"} >= 0)
+        expr: >-
+          max by (job, consumergroup, topic, partition) (kafka_consumergroup_current_offset{job=~"sluice.*"} >= 0)
+          or sum by (job, consumergroup, topic) (sluice_group_topic_offset)
 
       # The coordinator knows the group's offset, and the leader knows the end of the partition. They are often different nodes.
+      # If one of them shows no partitions, the lag is the one that the coordinator has found.
       - record: sluice:group_lag
         expr: >-
           clamp_min(
             max by (job, topic, partition) (kafka_topic_partition_current_offset)
             - on (job, topic, partition) group_right () sluice:group_offset, 0)
+          or max by (job, consumergroup, topic, partition) (kafka_consumergroup_lag{job=~"sluice.*"})
+          or sum by (job, consumergroup, topic) (sluice_group_topic_lag)
 
       - alert: SluiceGroupLag
         expr: sum by (job, consumergroup) (sluice:group_lag) > 10000
@@ -211,7 +217,8 @@ groups:
       - alert: SluiceGroupStuck
         expr: >-
           count by (job, consumergroup, topic) (
-            sluice:group_lag > 1 and sluice:group_lag offset 5m > 1 and changes(sluice:group_offset[5m]) == 0)
+            sluice:group_lag{partition!=""} > 1 and sluice:group_lag offset 5m > 1 and changes(sluice:group_offset[5m]) == 0)
+          or sum by (job, consumergroup, topic) (sluice_group_stuck_partitions) > 0
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using System.Net.Sockets;
 using Xunit;
@@ -31,6 +32,12 @@ public sealed class HttpTests : IDisposable
         Assert.Contains("\nkafka_server_kafkaserver_brokerstate 3\n", text, StringComparison.Ordinal);
         Assert.Contains("\nkafka_controller_kafkacontroller_activecontrollercount 1\n", text, StringComparison.Ordinal);
         Assert.Contains("\nprocess_resident_memory_bytes ", text, StringComparison.Ordinal);
+
+        _http.DefaultRequestHeaders.Add("Accept-Encoding", "br, gzip");
+        using HttpResponseMessage compressed = await _http.GetAsync(page, Token);
+        Assert.Equal(["gzip"], compressed.Content.Headers.ContentEncoding);
+        using var plain = new StreamReader(new GZipStream(await compressed.Content.ReadAsStreamAsync(Token), CompressionMode.Decompress));
+        Assert.Contains("\nkafka_server_kafkaserver_brokerstate 3\n", await plain.ReadToEndAsync(Token), StringComparison.Ordinal);
         Assert.Equal(0, node.Stop());
     }
 

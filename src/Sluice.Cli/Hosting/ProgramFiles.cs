@@ -27,7 +27,8 @@ internal static class ProgramFiles
         {
             using var client = new TcpClient(address.DnsSafeHost, address.Port);
             using NetworkStream stream = client.GetStream();
-            stream.Write(System.Text.Encoding.ASCII.GetBytes($"GET {page} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"));
+            string request = $"GET {page} HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n";
+            stream.Write(System.Text.Encoding.ASCII.GetBytes(request));
             stream.CopyTo(Stream.Null);
         }
         catch (Exception failure) when (failure is IOException or SocketException)

@@ -106,7 +106,7 @@ internal static class ExporterMetrics
     /// <summary>A partition without a leader is shown by a broker whose log may be far behind.</summary>
     private static LogReading? LogOf(PartitionReading partition) => partition.State.HasLeader ? partition.Log : null;
 
-    private static long? LagOf(NodeReading node, GroupOffset offset) =>
+    public static long? LagOf(NodeReading node, GroupOffset offset) =>
         offset.Offset >= 0 && node.Topics.GetValueOrDefault(offset.Topic)?.FindEnd(offset.Partition, node.View.NodeId) is { } end
             ? Math.Max(0, end - offset.Offset)
             : null;

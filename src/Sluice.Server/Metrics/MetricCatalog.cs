@@ -27,6 +27,7 @@ internal static class MetricCatalog
         .. TransactionMetrics.All,
         .. ShareStateMetrics.All,
         .. ExporterMetrics.All,
+        .. PartitionSumMetrics.All,
         .. MachineMetrics.All,
         .. MemoryMetrics.All,
         .. TieringMetrics.All,

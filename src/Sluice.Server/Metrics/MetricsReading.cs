@@ -68,6 +68,13 @@ public sealed class MetricsReading
     /// <summary>Null if the node is only a controller.</summary>
     internal EndRequests? Ends { get; init; }
 
+    internal StuckOffsets StuckOffsets { get; init; } = null!;
+
+    internal bool HasAllGroups => Volatile.Read(ref _missingLoops) == 0;
+
+    /// <summary>False if the page leaves out the series of single partitions.</summary>
+    internal bool ShowsPartitions => Node.View.TopicSettings.Layers.Boolean(PartitionSumMetrics.Setting);
+
     /// <summary>
     /// Writes all metrics for Prometheus. There can be many, so this stops after every 64 KiB, and the caller can send them.
     /// </summary>
@@ -101,6 +108,7 @@ public sealed class MetricsReading
     {
         foreach (MetricDefinition metric in _metrics)
         {
+            if (metric.Labels.Contains("partition") && !ShowsPartitions) continue;
             bool hasBegun = false;
             foreach (Sample sample in metric.Read(this))
             {

@@ -24,6 +24,7 @@ public sealed class NodeTelemetry
     private readonly MetadataDriver _metadata;
     private readonly IReadOnlyList<ProcessorLoop> _loops;
     private readonly TimeProvider _time;
+    private readonly StuckOffsets _stuckOffsets;
     private readonly Func<NodeState> _state;
     private readonly Instant _started;
     private readonly Lock _gate = new();
@@ -41,6 +42,7 @@ public sealed class NodeTelemetry
         _metadata = metadata;
         _loops = loops;
         _time = time;
+        _stuckOffsets = new StuckOffsets(_time);
         _state = state;
         _started = Clock.Now(time);
         _loopTimes = [.. loops.Select(static _ => new RecentCounts(BusyAndElapsed))];
@@ -114,7 +116,11 @@ public sealed class NodeTelemetry
         BrokerView view = _view.Current;
         NodeReading node;
         lock (_gate) node = ReadNow(view);
-        var reading = new MetricsReading(Metrics, node, Broker?.Groups.LoopCount ?? 0, onComplete) { Ends = Broker?.Ends };
+        var reading = new MetricsReading(Metrics, node, Broker?.Groups.LoopCount ?? 0, onComplete)
+        {
+            Ends = Broker?.Ends,
+            StuckOffsets = _stuckOffsets,
+        };
         _metadata.Lane.Post(lane => reading.OnRead(MetadataReading.Of(_metadata, lane)));
         Broker?.Groups.Read((loop, groups) => Broker.ShareStates.Read(loop, groups, reading.OnRead));
         return reading;

@@ -24,6 +24,34 @@ tests:
               description: Its consumers are gone, hang, or fail at the same record again and again. Read their logs.
               console: /group?name=a%26b
 
+  - name: Groups are judged although some nodes show no partitions
+    interval: 1m
+    input_series:
+      - { series: 'sluice_group_topic_offset{job="sluice", instance="a", consumergroup="g", topic="t"}', values: 5+0x10 }
+      - { series: 'sluice_group_topic_lag{job="sluice", instance="a", consumergroup="g", topic="t"}', values: 30+0x10 }
+      - { series: 'sluice_group_topic_lag{job="sluice", instance="b", consumergroup="g", topic="t"}', values: 12+0x10 }
+      - { series: 'sluice_group_stuck_partitions{job="sluice", instance="a", consumergroup="g", topic="t"}', values: 0+0x4 2+0x5 }
+      - { series: 'sluice_group_topic_offset{job="sluice", instance="a", consumergroup="markers", topic="t"}', values: 5+0x10 }
+      - { series: 'sluice_group_topic_lag{job="sluice", instance="a", consumergroup="markers", topic="t"}', values: 3+0x10 }
+      - { series: 'sluice_group_stuck_partitions{job="sluice", instance="a", consumergroup="markers", topic="t"}', values: 0+0x10 }
+      - { series: 'kafka_consumergroup_lag{job="sluice", instance="c", consumergroup="mixed", topic="t", partition="0"}', values: 9+0x10 }
+    promql_expr_test:
+      - expr: sum by (consumergroup) (sluice:group_lag)
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{consumergroup="g"}', value: 42 }
+          - { labels: '{consumergroup="markers"}', value: 3 }
+          - { labels: '{consumergroup="mixed"}', value: 9 }
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: SluiceGroupStuck
+        exp_alerts:
+          - exp_labels: { job: sluice, consumergroup: g, topic: t, severity: warning }
+            exp_annotations:
+              summary: The group g makes no progress in 2 of the partitions of t.
+              description: Its consumers are gone, hang, or fail at the same record again and again. Read their logs.
+              console: /group?name=g
+
   - name: The first dead letter and later ones count, but not those from before the start of Prometheus
     interval: 1m
     input_series:

@@ -17,9 +17,9 @@ internal sealed class RegistryMetricsPage(RegistryServer registry) : IHttpApplic
 
     public async Task ProcessRequestAsync(HttpContext context)
     {
-        context.Response.ContentType = PrometheusText.ContentType;
-        await context.Response.StartAsync(context.RequestAborted);
-        var text = new PrometheusText(context.Response.BodyWriter);
+        await MetricsBody.StartAsync(context);
+        await using var body = new MetricsBody(context.Response);
+        PrometheusText text = body.Text;
         ProcessMetrics.Write(text);
         await registry.WriteMetricsAsync(text);
     }

@@ -63,19 +63,19 @@ internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger lo
 
     private async Task WriteMetrics(HttpContext context)
     {
-        context.Response.ContentType = PrometheusText.ContentType;
-        await context.Response.StartAsync(context.RequestAborted);
+        await MetricsBody.StartAsync(context);
         await _metrics.WaitAsync(context.RequestAborted);
         try
         {
             var complete = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             MetricsReading reading = telemetry.Read(complete.SetResult);
             await WaitFor(complete.Task, ReadPatience);
-            var text = new PrometheusText(context.Response.BodyWriter);
+            await using var body = new MetricsBody(context.Response);
+            PrometheusText text = body.Text;
             ProcessMetrics.Write(text);
             console?.WriteMetrics(text);
             if (Registry is not null) await Registry.WriteMetricsAsync(text);
-            foreach (long _ in reading.Write(text)) await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
+            foreach (long _ in reading.Write(text)) await body.FlushAsync(context.RequestAborted);
         }
         finally
         {

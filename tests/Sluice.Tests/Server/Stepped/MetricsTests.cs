@@ -87,6 +87,31 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    [TakesEffect("sluice.metrics.partitions.enable")]
+    public void Without_series_of_partitions_the_page_has_their_sums_and_still_shows_one_that_is_stuck()
+    {
+        const string ofGroup = "{consumergroup=\"readers\",topic=\"t\"}";
+        _client.CreateTopic("t", 3);
+        byte[] batch = Batches.Of("a", "b", "c", "d", "e");
+        for (int partition = 0; partition < 3; partition++) _client.Produce("t", partition, batch);
+        Commit("readers", "t", partition: 0, offset: 1);
+        Commit("readers", "t", partition: 1, offset: 1);
+        Commit("readers", "t", partition: 2, offset: 4);
+        Assert.DoesNotContain("sluice_group_topic_lag" + ofGroup, _node.Metrics().Keys);
+
+        _client.AlterBrokers(("sluice.metrics.partitions.enable", "false"));
+        Assert.Equal(0, _node.Metrics()["sluice_group_stuck_partitions" + ofGroup]);
+        Commit("readers", "t", partition: 1, offset: 2);
+        _node.RunFor(5 * 60_000);
+
+        Dictionary<string, double> metrics = _node.Metrics();
+        Assert.DoesNotContain(metrics.Keys, static series => series.Contains("partition=", StringComparison.Ordinal));
+        Assert.Equal(3 * batch.Length, metrics["sluice_topic_log_bytes{topic=\"t\"}"]);
+        Assert.Equal((7, 8), (metrics["sluice_group_topic_offset" + ofGroup], metrics["sluice_group_topic_lag" + ofGroup]));
+        Assert.Equal(1, metrics["sluice_group_stuck_partitions" + ofGroup]);
+    }
+
+    [Fact]
     public void The_lag_of_a_group_is_what_it_has_not_read()
     {
         _client.CreateTopic("t", 2);
