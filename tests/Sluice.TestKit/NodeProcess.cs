@@ -92,7 +92,10 @@ public class NodeProcess : ChildProcess
         Serve(null, ["sh", "-c", script, SluiceProgram.Path], arguments);
 
     /// <summary>Starts a cluster of one node, whose internal topics have one replica, and whose groups don't wait for members.</summary>
-    public static NodeProcess Standalone(string program, params string[] settings) => MakeReady(new NodeProcess(1, program), node =>
+    public static NodeProcess Standalone(string program, params string[] settings) => Standalone(new NodeProcess(1, program), settings);
+
+    /// <summary>Does the same with a node that the caller has prepared.</summary>
+    public static NodeProcess Standalone(NodeProcess prepared, params string[] settings) => MakeReady(prepared, node =>
     {
         node.Format(
             [

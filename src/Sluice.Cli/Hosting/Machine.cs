@@ -5,6 +5,7 @@ using Sluice.Base.Transports.Epoll;
 using Sluice.Base.Transports.Sockets;
 using Sluice.Cli.Hosting.Http;
 using Sluice.CloudStores;
+using Sluice.Metadata.Configs;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
@@ -80,7 +81,8 @@ internal static class Machine
     }
 
     private static int LeastLimit(BrokerSettings settings, bool hasAgent = false) => DescriptorShares.LeastLimit(
-        loops: Math.Min(settings.Network.NetworkThreads, Environment.ProcessorCount),
+        loops: new ThreadCounts(Environment.ProcessorCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
+            .AtStart(ThreadCounts.NetworkSetting, settings.Properties.ToDictionary()),
         cores: Environment.ProcessorCount,
         directories: settings.Disk.AllDirs.Count,
         httpConnections: settings.HttpListeners.Count > 0 || hasAgent ? HttpServer.MaxConnections : 0);

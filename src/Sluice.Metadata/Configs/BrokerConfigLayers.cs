@@ -43,6 +43,9 @@ public sealed class BrokerConfigLayers : TypedSettings
 
     public int NodeId { get; }
 
+    /// <summary>The defaults that depend on the node's machine, by name. They replace those of the catalog.</summary>
+    internal IReadOnlyDictionary<string, string> OwnDefaults { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
     /// <summary>The names of settings in the metadata that have no effect, because they cannot be changed at run time.</summary>
     public IEnumerable<string> IgnoredNames =>
         Configs.Of(ConfigResource.Broker(NodeId)).Keys.Except(_dynamic.Keys)
@@ -52,12 +55,12 @@ public sealed class BrokerConfigLayers : TypedSettings
     public IEnumerable<string> DynamicNames => _dynamic.Keys.Union(_dynamicDefault.Keys);
 
     /// <summary>The same node's settings with other metadata.</summary>
-    public BrokerConfigLayers With(ConfigsImage configs) => new(configs, NodeId, _static);
+    public BrokerConfigLayers With(ConfigsImage configs) => new(configs, NodeId, _static) { OwnDefaults = OwnDefaults };
 
     /// <summary>The settings as they would be if this node's own, or those of all nodes, were replaced.</summary>
     public BrokerConfigLayers With(ImmutableSortedDictionary<string, string> replaced, bool ofAllNodes) => ofAllNodes
-        ? new BrokerConfigLayers(Configs, NodeId, _static, _dynamic, replaced)
-        : new BrokerConfigLayers(Configs, NodeId, _static, replaced, _dynamicDefault);
+        ? new BrokerConfigLayers(Configs, NodeId, _static, _dynamic, replaced) { OwnDefaults = OwnDefaults }
+        : new BrokerConfigLayers(Configs, NodeId, _static, replaced, _dynamicDefault) { OwnDefaults = OwnDefaults };
 
     /// <summary>The settings as they would be after these changes of the node's own. The value null removes a setting.</summary>
     public BrokerConfigLayers WithOwn(IEnumerable<ConfigRecord> changes) => With(
@@ -68,7 +71,10 @@ public sealed class BrokerConfigLayers : TypedSettings
 
     /// <summary>The settings of the file, and those that were set at run time for this very node and are chosen by name.</summary>
     public BrokerConfigLayers WithOnlyOwn(Func<string, bool> isChosen) =>
-        new(Configs, NodeId, _static, _dynamic.RemoveRange(_dynamic.Keys.Where(name => !isChosen(name))), _dynamicDefault.Clear());
+        new(Configs, NodeId, _static, _dynamic.RemoveRange(_dynamic.Keys.Where(name => !isChosen(name))), _dynamicDefault.Clear())
+        {
+            OwnDefaults = OwnDefaults,
+        };
 
     /// <summary>
     /// True if a value has a placeholder of <c>config.providers</c>. In the metadata it has no effect. To replace it would let clients read
@@ -87,7 +93,7 @@ public sealed class BrokerConfigLayers : TypedSettings
     }
 
     /// <inheritdoc/>
-    public override SettingValue? Find(string name) => FindSet(name) ?? SettingCatalog.Instance.FindBroker(name)?.DefaultValue;
+    public override SettingValue? Find(string name) => FindSet(name) ?? FindDefault(name);
 
     /// <summary>Every name set in any layer, in ordinal order.</summary>
     public IEnumerable<string> SetNames() =>
@@ -105,7 +111,7 @@ public sealed class BrokerConfigLayers : TypedSettings
         foreach (string each in names) Add(each, Static(each), ConfigSource.StaticBroker);
         foreach (string each in names)
             if (SettingCatalog.Instance.Find(SettingScope.Broker, each) is { IsDynamicOnly: false } known)
-                Add(each, known.Default, ConfigSource.Default);
+                Add(each, OwnDefaults.GetValueOrDefault(each) ?? known.Default, ConfigSource.Default);
         int own = found.FindIndex(synonym => synonym.Name == name);
         found.RemoveRange(0, own < 0 ? found.Count : own);
         return found;
@@ -115,6 +121,12 @@ public sealed class BrokerConfigLayers : TypedSettings
             if (Parse(SettingCatalog.Instance.FindBroker(each), text) is { } value)
                 found.Add(new ConfigSynonym(each, sensitive ? null : source == ConfigSource.Default ? text : value.Text, source));
         }
+    }
+
+    private SettingValue? FindDefault(string name)
+    {
+        SettingDefinition? definition = SettingCatalog.Instance.FindBroker(name);
+        return Parse(definition, OwnDefaults.GetValueOrDefault(name)) ?? definition?.DefaultValue;
     }
 
     private string? Static(string name) => SettingCatalog.Instance.FindBroker(name) is { IsDynamicOnly: true }

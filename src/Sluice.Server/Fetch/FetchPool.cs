@@ -5,12 +5,16 @@ namespace Sluice.Server.Fetch;
 
 /// <summary>Keeps the fetch operations of one loop, so that requests can use their arrays again. Only that loop may use it.</summary>
 /// <param name="memory">Counts the partitions of waiting fetches. Each request of a session has its own list of them.</param>
-internal sealed class FetchPool(MemoryAccount memory)
+/// <param name="loops">How many loops have such a pool.</param>
+internal sealed class FetchPool(MemoryAccount memory, int loops)
 {
     private const int MaxKept = 1024;
 
     /// <summary>The partitions of all kept operations together. They take about 20 MB, and a single request could have millions.</summary>
     private const int MaxKeptPartitions = 100_000;
+
+    /// <summary>No account counts what is kept, so it must not grow with the number of cores.</summary>
+    private const int MaxKeptPartitionsOfNode = 3 * MaxKeptPartitions;
 
     /// <summary>About what a partition of a waiting fetch takes.</summary>
     private const int BytesPerPartition = 250;
@@ -19,6 +23,7 @@ internal sealed class FetchPool(MemoryAccount memory)
     private const int ReportedBytes = 64 << 10;
 
     private readonly Stack<FetchOperation> _spare = new();
+    private readonly int _maxPartitions = Math.Min(MaxKeptPartitions, MaxKeptPartitionsOfNode / loops);
     private int _partitions;
     private long _unreportedBytes;
 
@@ -40,7 +45,7 @@ internal sealed class FetchPool(MemoryAccount memory)
 
     public void Return(FetchOperation operation)
     {
-        if (_spare.Count >= MaxKept || _partitions + operation.Capacity > MaxKeptPartitions) return;
+        if (_spare.Count >= MaxKept || _partitions + operation.Capacity > _maxPartitions) return;
         _partitions += operation.Capacity;
         _spare.Push(operation);
     }

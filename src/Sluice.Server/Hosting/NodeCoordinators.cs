@@ -39,7 +39,7 @@ internal static class NodeCoordinators
             Memory = seams.Memory,
             Log = seams.Loggers.Groups,
         };
-        int lanes = Math.Min(settings.Int("group.coordinator.background.threads"), seams.LoopLimit);
+        int lanes = seams.Threads.Limit(settings.Int("group.coordinator.background.threads"));
         return new GroupCoordinator(new CoordinatorLanes(seams.Scheduler, lanes, seams.Memory, fault), services);
     }
 

@@ -1,5 +1,6 @@
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Configs;
 using Sluice.Server.Fetch;
 using Sluice.Server.Metrics.Clients;
 using Sluice.Server.Network;
@@ -32,7 +33,7 @@ internal sealed class NodeNetwork
         Connections = new ConnectionAdmission(seams.Descriptors.Connections - forControllers);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), accounts.Overdraft);
         var log = new NetworkLog(seams.Loggers.Network, seams.Scheduler);
-        int workers = Math.Max(1, Math.Min(settings.Network.IoThreads, seams.LoopLimit));
+        int workers = seams.Threads.AtStart(ThreadCounts.IoSetting, settings.Properties.ToDictionary());
         var loops = new ProcessorLoop[CountLoops(settings, seams)];
         int maxPlainBytes = (int)Math.Min(accounts.PlainBatches / (workers + loops.Length), Array.MaxLength);
         Pool = new BlockingPool(seams.Scheduler, workers, maxPlainBytes, accounts.PoolRequests, fault);
@@ -47,10 +48,11 @@ internal sealed class NodeNetwork
         var lane = new LaneSettings("", MailboxCapacity: 65_536, SpinNs: settings.Network.SpinUs * 1000);
         for (int i = 0; i < loops.Length; i++)
         {
-            var state = new LoopState(parts.RequestFlush, maxPlainBytes, accounts.WaitingFetches, seams.Scheduler.Time);
+            var state = new LoopState(parts.RequestFlush, maxPlainBytes, accounts.WaitingFetches, seams.Scheduler.Time, loops.Length);
             var dispatcher = new RequestDispatcher(table, parts.View, Quotas, heap, seams.MemoryWarnings, state);
             loops[i] = new ProcessorLoop($"processor-{i}", limits, dispatcher, Connections, memory, log)
             {
+                Buffers = accounts.CreateLoopBuffers(loops.Length, memory),
                 ColdReader = ColdReads,
                 Activity = new(accounts.TopicActivity),
             };
@@ -85,9 +87,9 @@ internal sealed class NodeNetwork
     /// <summary>The lane of the acceptor, or null before <see cref="StartAccepting"/>.</summary>
     public Lane? AcceptorLane { get; private set; }
 
-    /// <summary>Returns the number of processor loops. More than one for each core would only wait for one another.</summary>
+    /// <summary>Returns the number of processor loops.</summary>
     public static int CountLoops(BrokerSettings settings, NodeSeams seams) =>
-        Math.Max(1, Math.Min(settings.Network.NetworkThreads, seams.LoopLimit));
+        seams.Threads.AtStart(ThreadCounts.NetworkSetting, settings.Properties.ToDictionary());
 
     /// <summary>Starts to accept connections, also those that clients have opened since the ports were opened.</summary>
     public void StartAccepting() => AcceptorLane = Acceptor.Start(_seams.Scheduler, _seams.Transport, _fault);

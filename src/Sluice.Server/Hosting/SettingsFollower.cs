@@ -14,6 +14,7 @@ internal sealed class SettingsFollower(BrokerSettings file, NodeSeams seams, Nod
     : IMetadataPublisher
 {
     private readonly DynamicListeners _listeners = new(file, seams, parts, fault);
+    private readonly Dictionary<string, int> _threads = []; // the counts that were last judged, by setting
     private object _own = ConfigsImage.Empty.Of(ConfigResource.Broker(file.NodeId));
     private object _ofAll = ConfigsImage.Empty.Of(ConfigResource.ClusterDefault);
     private bool _wereOwnWritten;
@@ -30,6 +31,8 @@ internal sealed class SettingsFollower(BrokerSettings file, NodeSeams seams, Nod
             _listeners.OnSettingsChanged();
         }
         if (own != _own || ofAll != _ofAll) ResizeLanes(settings);
+        WarnOfIdleCores(ThreadCounts.NetworkSetting, parts.Network.Loops.Count);
+        WarnOfIdleCores(ThreadCounts.IoSetting, settings.Int(ThreadCounts.IoSetting));
         (_own, _ofAll) = (own, ofAll);
     }
 
@@ -42,9 +45,17 @@ internal sealed class SettingsFollower(BrokerSettings file, NodeSeams seams, Nod
         if (delta.ChangedConfigs.Contains(ConfigResource.Broker(file.NodeId))) Volatile.Write(ref _wereOwnWritten, true);
     }
 
+    private void WarnOfIdleCores(string setting, int count)
+    {
+        if (_threads.GetValueOrDefault(setting) == count) return;
+        _threads[setting] = count;
+        int byDefault = seams.Threads.Default(setting);
+        if (ThreadCounts.LeavesMostCoresIdle(setting, count, byDefault)) seams.Log.IdleCores(setting, count, seams.LoopLimit, byDefault);
+    }
+
     private void ResizeLanes(BrokerConfigLayers settings)
     {
-        Resize("num.io.threads", count => parts.Network.Pool.TryResize(Math.Min(count, seams.LoopLimit)));
+        Resize("num.io.threads", count => parts.Network.Pool.TryResize(seams.Threads.Limit(count)));
         Resize("log.cleaner.threads", _ => parts.Cleaner.TryResize());
         if (parts.Tiering is not { } tiering) return;
         Resize("remote.log.manager.copier.thread.pool.size", tiering.Copiers.TryResize);

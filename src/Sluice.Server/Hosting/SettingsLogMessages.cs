@@ -32,4 +32,8 @@ internal static partial class SettingsLogMessages
         "The limits for connections to this controller that were set at run time apply in a minute. "
         + "If they keep you out, delete them now with kafka-configs --bootstrap-controller.")]
     public static partial void ControllerLimitsWait(this ILogger log);
+
+    [LoggerMessage(348, LogLevel.Warning,
+        "{Setting}={Count} keeps the work of these threads off most of the {Cores} cores. Remove the setting to get {Usual} threads.")]
+    public static partial void IdleCores(this ILogger log, string setting, int count, int cores, int usual);
 }

@@ -67,7 +67,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     public Lane Lane => _lane ?? throw new InvalidOperationException("The loop was not started.");
 
     /// <summary>The buffers for requests and responses. All loops of a node share a memory budget.</summary>
-    public BufferPool Buffers { get; }
+    public BufferPool Buffers { get; internal init; }
 
     /// <summary>The number of connections assigned to the loop. The acceptor reads it.</summary>
     public int ConnectionCount => Volatile.Read(ref _connectionCount);

@@ -115,7 +115,10 @@ internal sealed record BrokerView
     {
         Dictionary<string, string> fromFile = settings.Properties.ToDictionary();
         if (fromFile.TryGetValue("listeners", out string? listeners)) fromFile.TryAdd("advertised.listeners", listeners);
-        var layers = new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, fromFile);
+        var layers = new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, fromFile)
+        {
+            OwnDefaults = settings.Roles.HasFlag(ProcessRoles.Broker) ? seams.Threads.ListDefaults() : [],
+        };
         var lookups = new HostLookups(seams.Scheduler, seams.Transport, fault);
         long startedAt = seams.Scheduler.Time.GetTimestamp();
         return new BrokerView

@@ -10,7 +10,8 @@ namespace Sluice.Server.Requests;
 /// What the handlers of one processor loop keep between requests: staged appends, pooled operations and scratch memory. Only that loop
 /// may use it.
 /// </summary>
-internal sealed class LoopState(Action<Partition> requestFlush, int maxPlainBytes, MemoryAccount waitingFetches, TimeProvider time)
+internal sealed class LoopState(
+    Action<Partition> requestFlush, int maxPlainBytes, MemoryAccount waitingFetches, TimeProvider time, int loops = 1)
 {
     /// <summary>Batches that are written at the end of the loop's step.</summary>
     public AppendCollector Appends { get; } = new(time);
@@ -19,7 +20,7 @@ internal sealed class LoopState(Action<Partition> requestFlush, int maxPlainByte
     public ProducePool Produces { get; } = new(requestFlush);
 
     /// <summary>Fetch operations that can be used again.</summary>
-    public FetchPool Fetches { get; } = new(waitingFetches);
+    public FetchPool Fetches { get; } = new(waitingFetches, loops);
 
     public BatchScratch Scratch { get; } = new(maxPlainBytes);
 

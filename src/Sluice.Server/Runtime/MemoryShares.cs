@@ -115,6 +115,16 @@ internal sealed class MemoryShares(long heapBytes)
     /// <summary>A single response. It counts against the budget of the network.</summary>
     public long Response => heapBytes / 16;
 
+    /// <summary>
+    /// Creates the buffers of one processor loop. Idle buffers count against no budget, so many loops divide an eighth of the memory.
+    /// </summary>
+    public BufferPool CreateLoopBuffers(int loops, MemoryBudget budget)
+    {
+        long keptBytes = Math.Clamp(heapBytes / 8 / loops, 8 << 20, 24 << 20);
+        long largeBytes = Math.Min(keptBytes / 2, 8 << 20);
+        return new BufferPool(keptBytes - largeBytes, largeBytes, budget);
+    }
+
     /// <summary>Opens the account for the indexes of ended segments. A setting limits it.</summary>
     public MemoryAccount OpenIndexCache(long maximumBytes) => Open("index-cache", 256, "Indexes are read again.", maximumBytes);
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
+using Sluice.Metadata.Configs;
 using Sluice.Protocol.Validation;
 using Sluice.Security;
 using Sluice.Security.OAuth;
@@ -64,6 +65,8 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
 
     /// <summary>The most processor loops that the node creates. By default that is the number of cores.</summary>
     public int LoopLimit { get; init; } = Environment.ProcessorCount;
+
+    internal ThreadCounts Threads => new(LoopLimit, MemoryBytes);
 
     /// <summary>Returns the seams for one start of one node, whose accounts begin empty.</summary>
     internal NodeSeams WithOwnMemory()

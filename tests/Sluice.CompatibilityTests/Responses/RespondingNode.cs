@@ -4,7 +4,9 @@ namespace Sluice.CompatibilityTests.Responses;
 public sealed class RespondingNode : IDisposable
 {
     // The records of the rows are years old. On a slow machine, retention would delete them while they are still needed.
-    private readonly NodeProcess _node = NodeProcess.Standalone(SluiceProgram.Path, "log.initial.task.delay.ms=86400000");
+    // With eight cores, the default of num.io.threads is Kafka's.
+    private readonly NodeProcess _node = NodeProcess.Standalone(
+        new NodeProcess { Variables = { ["DOTNET_PROCESSOR_COUNT"] = "8" } }, "log.initial.task.delay.ms=86400000");
 
     public string Host => "127.0.0.1";
 

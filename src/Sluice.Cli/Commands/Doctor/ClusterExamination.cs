@@ -44,6 +44,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             ShowAsync(health, static found => ClusterFindings.ShowPartitions(found.Report)),
             ShowAsync(health, static found => ClusterFindings.ShowRedundancy(found.Report, found.Snapshot)),
             .. unfenced.Zip(probes, CheckDisksAsync),
+            .. unfenced.Select(broker => CheckThreadsAsync(broker, health)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Storage)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Clients)),
             .. CoordinatorTopic.All.Select(topic => CheckTopicAsync(topic, health)),
@@ -121,6 +122,14 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             var described = await admin.Through(broker).DescribeReplicaLogDirectoriesAsync([broker.Id], [], deadline);
             return [.. described[0].EnsureSuccess().Select(directory => ClusterFindings.JudgeDirectory(broker.Id, directory))];
         });
+    }
+
+    /// <summary>Other checks report a broker that does not respond.</summary>
+    private async Task<Finding[]> CheckThreadsAsync(BrokerDescription broker, Task<Examined> health)
+    {
+        HealthSnapshot snapshot = (await health).Snapshot;
+        if (!snapshot.Reports.ContainsKey(broker.Id) || snapshot.Storage.Unread.Contains(broker.Id)) return [];
+        return await CheckAsync(ThreadFindings.Check, LookAtLog, (admin, deadline) => ThreadFindings.FindAsync(admin, broker, deadline));
     }
 
     /// <summary>Only a broker itself tells its settings, so this needs one that has responded.</summary>

@@ -21,7 +21,7 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
 {
     private static readonly ApiError Repeated = new(ErrorCode.InvalidRequest, "Each resource must appear at most once.");
 
-    private static readonly string[] ThreadCounts =
+    private static readonly string[] ThreadSettings =
     [
         "num.io.threads", "num.network.threads", "num.replica.fetchers", "num.recovery.threads.per.data.dir", "background.threads",
         "log.cleaner.threads", "remote.log.reader.threads", "remote.log.manager.copier.thread.pool.size",
@@ -116,8 +116,13 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
     {
         foreach ((string name, string? value, _) in changes)
         {
-            if (!ThreadCounts.Contains(name) || value is null || !SettingText.TryInt(value, out int to)) continue;
-            if (ConfigChangeValidation.CheckThreads(name, view.TopicSettings.Layers.Int(name), to) is { } refused)
+            if (!ThreadSettings.Contains(name) || value is null || !SettingText.TryInt(value, out int to)) continue;
+            BrokerConfigLayers layers = view.TopicSettings.Layers;
+
+            // A script that starts from Kafka's default must work whatever this machine's default is.
+            bool isDefault = layers.FindSet(name) is null;
+            if (isDefault && ConfigChangeValidation.CheckThreads(name, ThreadCounts.KafkaDefault(name), to) is null) continue;
+            if (ConfigChangeValidation.CheckThreads(name, layers.Int(name), to) is { } refused)
                 return new ApiError(ErrorCode.InvalidRequest, refused);
         }
         return ApiError.None;

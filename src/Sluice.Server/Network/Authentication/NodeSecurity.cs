@@ -146,7 +146,7 @@ internal sealed class NodeSecurity
         int forControllers = _settings.Roles == ProcessRoles.Controller ? shares.Connections : shares.ForControllers;
         LoginServices logins = _settings.Listeners.IsController(config.Name)
             ? _ofControllers ??= CreateServices("controller-login", lanes: 1, forControllers)
-            : _ofClients ??= CreateServices("login", Math.Clamp(_seams.LoopLimit / 4, 1, 8), shares.Connections);
+            : _ofClients ??= CreateServices("login", _seams.Threads.LoginLanes, shares.Connections);
         int maxFrameBytes = (int?)config.FindNumber("sasl.server.max.receive.size") ?? DefaultFrameBytes;
         _listeners[config.Name] = new ListenerSecurity(
             _tls.GetValueOrDefault(config.Name), config.UsesSasl ? LoadMechanisms(config) : null, maxFrameBytes, logins);
