@@ -67,13 +67,18 @@ internal sealed class Node : IDisposable
     }
 
     /// <summary>Starts the process without waiting for it.</summary>
-    public void Launch(bool isProbed, long? heapBytes = null)
+    public void Launch(bool isProbed, long? heapBytes = null, int? cores = null)
     {
         if (_process is null) return;
         _process.Variables.Clear();
         if (_source.Kind == ServerKind.Kafka) _process.Variables[ApacheKafka.Variable] = _source.Place;
         else if (isProbed) Allocations = AllocationProbe.Create(_directory!, _process.Variables);
         if (heapBytes is not null) _process.Variables["DOTNET_GCHeapHardLimit"] = $"{heapBytes:x}";
+        if (cores is not null)
+        {
+            _process.Variables["DOTNET_PROCESSOR_COUNT"] = $"{cores}";
+            _process.Variables["JAVA_TOOL_OPTIONS"] = $"-XX:ActiveProcessorCount={cores}";
+        }
         _process.Launch(_source.Kind == ServerKind.Floor
             ? [Path.Combine(_source.Place, "Sluice.Floor"), $"{Endpoint.Port}", DataDirectory!]
             : [Program, "kafka-server-start", PropertiesFile]);
