@@ -1,0 +1,42 @@
+using System.Runtime.ExceptionServices;
+using Sluice.Streams.Operators;
+
+namespace Sluice.Streams;
+
+/// <summary>A <see cref="KeyState{T}"/> that also knows its key, and can send results to the next steps.</summary>
+public sealed class KeyContext<TKey, TState, TResult> : KeyState<TState>
+{
+    private readonly Outlet<TKey, TResult> _outlet;
+    private ExceptionDispatchInfo? _emitFailure;
+
+    internal KeyContext(HandlerCall call, Outlet<TKey, TResult> outlet)
+        : base(call) => _outlet = outlet;
+
+    public TKey Key { get; private set; } = default!;
+
+    /// <summary>True if the handler was called for <see cref="KeyState{T}.ClockTimer"/>.</summary>
+    public bool IsClockTimer => Call.Trigger.Kind == TriggerKind.ClockTimer;
+
+    /// <summary>Sends a result with this key and time. Null is a tombstone. Don't change the object afterwards.</summary>
+    /// <param name="headers">By default, those of the record.</param>
+    public void Emit(TResult? result, Headers? headers = null) => Send(new(result), headers);
+
+    internal void Load(TKey key, Maybe<TState> state) => (Key, Current, IsAssigned, _emitFailure) = (key, state, false, null);
+
+    internal void Send(Maybe<TResult> result, Headers? headers)
+    {
+        Trigger trigger = Call.Trigger;
+        try
+        {
+            _outlet.Send(new(new(Key), result, trigger.Time, headers ?? trigger.Headers));
+        }
+        catch (Exception exception)
+        {
+            _emitFailure = ExceptionDispatchInfo.Capture(exception);
+            throw;
+        }
+    }
+
+    /// <summary>A handler that catches the exception of a later step must not make half of that step's work commit.</summary>
+    internal void ThrowIfEmitHasFailed() => _emitFailure?.Throw();
+}

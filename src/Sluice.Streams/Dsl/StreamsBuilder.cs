@@ -1,0 +1,42 @@
+using Microsoft.Extensions.DependencyInjection;
+using Sluice.Streams.Topologies;
+
+namespace Sluice.Streams;
+
+/// <summary>Where the steps of an application begin. Serdes are those of the client, unless a step names its own.</summary>
+public sealed class StreamsBuilder
+{
+    private readonly StepGraph _graph;
+    private readonly Dictionary<(string Topic, Delegate? Time, object? Keys, object? Values), object> _streams = [];
+
+    internal StreamsBuilder(string applicationId, SerdeRegistry serdes, IServiceProvider services)
+    {
+        StepGraph.CheckName(applicationId);
+        _graph = new StepGraph(applicationId, serdes, services);
+    }
+
+    /// <summary>Reads a topic as a stream.</summary>
+    /// <param name="time">Finds the event time in a value. The default is the record's timestamp.</param>
+    public KStream<TKey, TValue> From<TKey, TValue>(
+        string topic, Func<TValue, DateTimeOffset>? time = null, ISerde<TKey>? keySerde = null, ISerde<TValue>? valueSerde = null)
+    {
+        if (_streams.GetValueOrDefault((topic, time, keySerde, valueSerde)) is KStream<TKey, TValue> known) return known;
+        var step = _graph.AddSource(topic, keySerde ?? _graph.Serdes.Get<TKey>(), valueSerde ?? _graph.Serdes.Get<TValue>(), time);
+        var stream = new KStream<TKey, TValue>(new(step, keySerde, valueSerde));
+        _streams[(topic, time, keySerde, valueSerde)] = stream;
+        return stream;
+    }
+
+    /// <summary>Reads a topic as a table, of which each task has one partition. It is short for <c>From(topic).ToTable(name)</c>.</summary>
+    /// <param name="name">The name of the store. The default is the topic's.</param>
+    public KTable<TKey, TValue> Table<TKey, TValue>(string topic, string? name = null) => From<TKey, TValue>(topic).ToTable(name ?? topic);
+
+    /// <summary>Returns a table of <c>AddTable</c>. Each instance has all of it, so a stream can join it by any key.</summary>
+    public ITable<TKey, TValue> GlobalTable<TKey, TValue>(string topic)
+        where TKey : notnull =>
+        _graph.Services.GetKeyedService<ITable<TKey, TValue>>(topic) ?? throw new InvalidOperationException(
+            $"There is no table of {topic} with these types. "
+            + $"Call AddSluice().AddTable<{typeof(TKey).Name}, {typeof(TValue).Name}>(\"{topic}\") before the host is built.");
+
+    internal Topology Build() => _graph.Build();
+}

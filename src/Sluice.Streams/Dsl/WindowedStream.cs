@@ -1,0 +1,53 @@
+using Sluice.Streams.Operators;
+using Sluice.Streams.State;
+using Sluice.Streams.Topologies;
+
+namespace Sluice.Streams;
+
+/// <summary>The records of a stream by key and window. Each aggregation has a store, whose name must stay to keep its state.</summary>
+public sealed class WindowedStream<TKey, TValue>
+{
+    private readonly Flow<TKey, TValue> _flow;
+    private readonly Windows _windows;
+
+    internal WindowedStream(Flow<TKey, TValue> flow, Windows windows) => (_flow, _windows) = (flow, windows);
+
+    /// <summary>Counts the records in each window.</summary>
+    public WindowedTable<TKey, long> Count(string name) => Add(name, Fold.Count<TValue>(_flow.Graph.Serdes));
+
+    /// <summary>Begins with a window's first value, and combines the result with each further one. It also merges sessions.</summary>
+    public WindowedTable<TKey, TValue> Reduce(string name, Func<TValue, TValue, TValue?> reduce) =>
+        Add(name, Fold.Reduce(_flow.Values, reduce));
+
+    /// <summary>Begins with a seed for each window, and adds each value. The aggregate may be changed in place.</summary>
+    /// <param name="merge">Only for sessions, which need it. It combines two aggregates, and the seed must be neutral to it.</param>
+    public WindowedTable<TKey, TResult> Aggregate<TResult>(
+        string name,
+        Func<TResult> seed,
+        Func<TResult, TValue, TResult?> add,
+        Func<TResult, TResult, TResult>? merge = null,
+        ISerde<TResult>? serde = null)
+    {
+        if (merge is null && _windows.Kind == WindowKind.Session)
+            throw new ArgumentNullException(nameof(merge), $"A record can connect two sessions of {name}. Say how to merge them.");
+        return Add(name, Fold.Aggregate(serde ?? _flow.Graph.Serdes.Get<TResult>(), seed, add, merge));
+    }
+
+    private WindowedTable<TKey, TSum> Add<TSum>(string name, Fold<TValue, TSum> fold)
+    {
+        var description = new StoreDescription(name, _windows.StoreKind) { RetentionMs = _windows.RetentionMs };
+        var step = _flow.ThenWithStore<Windowed<TKey>, TSum, TSum>(description, fold.Serde, (task, store, outlet) =>
+        {
+            WindowAggregate<TKey, TValue, TSum> aggregate = _windows.Kind switch
+            {
+                WindowKind.Hopping => new HoppingAggregate<TKey, TValue, TSum>(task, store, outlet, _windows, fold),
+                WindowKind.Sliding => new SlidingAggregate<TKey, TValue, TSum>(task, store, outlet, _windows, fold),
+                _ => new SessionAggregate<TKey, TValue, TSum>(task, store, outlet, _windows, fold),
+            };
+            outlet.Find = aggregate.Find;
+            return aggregate.Receive;
+        });
+        if (_windows.Kind != WindowKind.Session) _flow.Graph.WindowSizesMs[name] = _windows.SizeMs;
+        return new(new(step, _windows.KeySerde(_flow.Keys), fold.Serde), name, _windows, _flow.Keys);
+    }
+}

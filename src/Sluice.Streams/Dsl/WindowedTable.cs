@@ -1,0 +1,45 @@
+using Sluice.Streams.Operators;
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+using Sluice.Streams.Topologies;
+
+namespace Sluice.Streams;
+
+/// <summary>The current aggregate of each key and window. A window that expires sends no tombstone.</summary>
+public sealed class WindowedTable<TKey, TValue> : KTable<Windowed<TKey>, TValue>
+{
+    private readonly Windows _windows;
+    private readonly ISerde<TKey> _keys;
+    private KStream<Windowed<TKey>, TValue>? _closed;
+
+    internal WindowedTable(Flow<Windowed<TKey>, TValue> flow, string name, Windows windows, ISerde<TKey> keys)
+        : base(flow, name) => (_windows, _keys) = (windows, keys);
+
+    /// <summary>The results that are still to be sent have a store of their own, in which nothing expires.</summary>
+    private string PendingStore => Name + "-final";
+
+    /// <summary>Returns one final result for each window, when a later record has closed it.</summary>
+    public KStream<Windowed<TKey>, TValue> WhenClosed()
+    {
+        if (_closed is not null) return _closed;
+        Step<Windowed<TKey>, TValue> step = Flow.Step.Then<Windowed<TKey>, TValue>(HoldUntilClosed);
+        Flow.Graph.AddStore(step, new(PendingStore, _windows.StoreKind) { IsTimeOrdered = true });
+        return _closed = new(Flow with { Step = step });
+    }
+
+    private Outlet<Windowed<TKey>, TValue>.Receiver HoldUntilClosed(TaskContext task, Outlet<Windowed<TKey>, TValue> outlet)
+    {
+        Store<TKey, TValue> pending = task.State.Get(PendingStore, _keys, Flow.Values);
+        Mark streamTime = task.Marks.Get(Name);
+        task.EventTimeWork.Add(new DueEntries<TKey>(pending.Raw, _keys, () => _windows.ClosedUpTo(streamTime.Value), (key, cell) =>
+        {
+            TValue result = pending.Raw.Deserialize(Flow.Values, MessageComponentType.Value, cell.Value);
+            outlet.Send(new(new(_windows.At(key, cell.Time, cell.Tag)), new(result), cell.Timestamp, Headers.Empty));
+        }));
+        return (in item) =>
+        {
+            (long time, long tag) = _windows.Locate(item.Key.Value);
+            pending.Set(item.Key.Value.Key, item.Value, item.Time, time, tag);
+        };
+    }
+}

@@ -1,0 +1,76 @@
+using Sluice.Streams.Operators;
+using Sluice.Streams.State;
+
+namespace Sluice.Streams;
+
+/// <summary>
+/// Divides a key's records by their times. A window closes when a record of any key in the partition has passed its end and the grace
+/// period. The clock closes no window. Records for closed windows are dropped and counted.
+/// </summary>
+public sealed class Windows
+{
+    private Windows(WindowKind kind, long sizeMs, long advanceMs, long graceMs)
+    {
+        Kind = kind;
+        SizeMs = sizeMs;
+        AdvanceMs = advanceMs;
+        GraceMs = graceMs;
+        RetentionMs = LeastRetentionMs;
+    }
+
+    internal WindowKind Kind { get; }
+
+    /// <summary>For sessions, the gap.</summary>
+    internal long SizeMs { get; }
+
+    internal long AdvanceMs { get; }
+
+    internal long GraceMs { get; }
+
+    internal long RetentionMs { get; private init; }
+
+    internal StoreKind StoreKind => Kind == WindowKind.Session ? StoreKind.Session : StoreKind.Window;
+
+    /// <summary>A new sliding window begins as a copy of one that can be a whole size older.</summary>
+    private long LeastRetentionMs => (Kind == WindowKind.Sliding ? 2 * SizeMs : SizeMs) + GraceMs;
+
+    /// <summary>Windows that follow one another, counted from 1970 in UTC. Each record is in one.</summary>
+    public static Windows Tumbling(TimeSpan size, TimeSpan grace = default) => Hopping(size, size, grace);
+
+    /// <summary>Windows that overlap, because one begins after each <paramref name="advance"/>.</summary>
+    public static Windows Hopping(TimeSpan size, TimeSpan advance, TimeSpan grace = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(advance, size);
+        return new(WindowKind.Hopping, EventTime.ToMs(size, atLeastMs: 1), EventTime.ToMs(advance, atLeastMs: 1), EventTime.ToMs(grace));
+    }
+
+    /// <summary>One window for each distinct set of records that are at most <paramref name="size"/> apart.</summary>
+    public static Windows Sliding(TimeSpan size, TimeSpan grace = default) =>
+        new(WindowKind.Sliding, EventTime.ToMs(size, atLeastMs: 1), advanceMs: 0, EventTime.ToMs(grace));
+
+    /// <summary>Windows that grow until a key has had no record for longer than <paramref name="gap"/>.</summary>
+    public static Windows Session(TimeSpan gap, TimeSpan grace = default) =>
+        new(WindowKind.Session, EventTime.ToMs(gap, atLeastMs: 1), advanceMs: 0, EventTime.ToMs(grace));
+
+    /// <summary>Keeps closed windows for queries. The time counts from a window's start, or from a session's end.</summary>
+    public Windows WithRetention(TimeSpan retention) =>
+        new(Kind, SizeMs, AdvanceMs, GraceMs) { RetentionMs = EventTime.ToMs(retention, LeastRetentionMs) };
+
+    /// <summary>Returns the serde for keys of these windows in a topic. Its format is that of Kafka Streams.</summary>
+    /// <param name="keySerde">For the key inside. The default is that of <see cref="SerdeRegistry.Default"/>.</param>
+    public ISerde<Windowed<TKey>> KeySerde<TKey>(ISerde<TKey>? keySerde = null) =>
+        new WindowedSerde<TKey>(keySerde ?? SerdeRegistry.Default.Get<TKey>(), this);
+
+    /// <summary>Returns the highest start of a closed window, or end of a closed session. Only hopping windows exclude their end.</summary>
+    internal long ClosedUpTo(long streamTime) => streamTime - GraceMs - SizeMs - (Kind == WindowKind.Hopping ? 0 : 1);
+
+    /// <summary>Returns the window of an entry in a store.</summary>
+    internal Windowed<TKey> At<TKey>(TKey key, long time, long tag) => Kind == WindowKind.Session
+        ? new(key, EventTime.ToDate(tag), EventTime.ToDate(time))
+        : new(key, EventTime.ToDate(time), EventTime.ToDate(time + SizeMs));
+
+    /// <summary>Returns where a store has a window.</summary>
+    internal (long Time, long Tag) Locate<TKey>(in Windowed<TKey> window) => Kind == WindowKind.Session
+        ? (window.End.ToUnixTimeMilliseconds(), window.Start.ToUnixTimeMilliseconds())
+        : (window.Start.ToUnixTimeMilliseconds(), 0);
+}

@@ -1,0 +1,19 @@
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+
+namespace Sluice.Streams.Operators;
+
+/// <summary>Treats a store as a queue, whose entries are due in the order of their times.</summary>
+/// <param name="dueUpTo">Returns the highest time that is due.</param>
+internal sealed class DueEntries<TKey>(RawStore store, ISerde<TKey> keys, Func<long> dueUpTo, Action<TKey, Cell> run) : IDueWork
+{
+    private RawEntry _due;
+
+    public WorkUnit Unit => new(store.Committed.Description.Name, _due.Cell.Time, Convert.ToHexString(_due.Key));
+
+    public bool FindDue() => store.TrySeek(EntryId.Min, dueUpTo(), out _due);
+
+    public void Remove() => store.Delete(_due.Key, _due.Cell.Time, _due.Cell.Tag, _due.Cell.Timestamp);
+
+    public void Run() => run(store.Deserialize(keys, MessageComponentType.Key, _due.Key), _due.Cell);
+}

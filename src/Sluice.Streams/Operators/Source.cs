@@ -1,0 +1,47 @@
+using Sluice.Streams.Tasks;
+
+namespace Sluice.Streams.Operators;
+
+/// <summary>Deserializes the records of a topic, and finds their times.</summary>
+internal sealed class Source<TKey, TValue>(
+    string topic, ISerde<TKey> keys, ISerde<TValue> values, Func<TValue, DateTimeOffset>? findTime, Outlet<TKey, TValue> outlet) : ISource
+{
+    private Item<TKey, TValue> _item;
+
+    public MessageComponentType? Unreadable { get; private set; }
+
+    public object? Deserializer => Unreadable switch
+    {
+        MessageComponentType.Key => keys,
+        MessageComponentType.Value => values,
+        _ => null,
+    };
+
+    public long Read(in InputRecord record, long partitionTime)
+    {
+        Maybe<TKey> key = default;
+        Maybe<TValue> value = default;
+        Unreadable = MessageComponentType.Key;
+        if (record.Key is { } keyBytes)
+            key = new(keys.Deserialize(keyBytes.Span, isNull: false, new(MessageComponentType.Key, topic, record.Headers)));
+        Unreadable = MessageComponentType.Value;
+        if (record.Value is { } valueBytes)
+            value = new(values.Deserialize(valueBytes.Span, isNull: false, new(MessageComponentType.Value, topic, record.Headers)));
+        Unreadable = null;
+
+        // A tombstone has no value to take the time from. Its timestamp could be far ahead of the values, and close all windows.
+        long time = record.Timestamp;
+        if (findTime is not null) time = value.Exists ? findTime(value.Value).ToUnixTimeMilliseconds() : Math.Max(0, partitionTime);
+        if (time is < 0 or > EventTime.Max)
+        {
+            Unreadable = MessageComponentType.Value;
+            throw new InvalidDataException(
+                $"The record at offset {record.Offset} of {topic} has the time {time} ms, which is not between the years 1970 and 9999. "
+                + "Correct its producer, or the argument \"time\" of From.");
+        }
+        _item = new(key, value, time, record.Headers);
+        return time;
+    }
+
+    public void Push() => outlet.Send(_item);
+}

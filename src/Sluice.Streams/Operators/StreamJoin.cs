@@ -1,0 +1,93 @@
+using System.Buffers;
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+using Sluice.Streams.Topologies;
+
+namespace Sluice.Streams.Operators;
+
+/// <summary>Joins two streams. Each side keeps its records for a while, and each record looks for partners among the other's.</summary>
+internal sealed class StreamJoin<TKey, TLeft, TRight>
+{
+    private readonly TaskContext _task;
+    private readonly JoinRule _rule;
+    private readonly Outlet<TKey, Joined<TLeft, TRight>> _outlet;
+    private readonly ISerde<TKey> _keys;
+    private readonly Side<TLeft> _left;
+    private readonly Side<TRight> _right;
+    private readonly Mark _streamTime;
+    private readonly UnmatchedRecords? _unmatched;
+    private readonly ArrayBufferWriter<byte> _value = new();
+
+    public StreamJoin(
+        TaskContext task, JoinRule rule, Flow<TKey, TLeft> left, Flow<TKey, TRight> right, Outlet<TKey, Joined<TLeft, TRight>> outlet)
+    {
+        (_task, _rule, _outlet, _keys) = (task, rule, outlet, left.Keys);
+        _left = new(IsLeft: true, task.State.Get(rule.LeftStore, _keys, left.Values), left.Values);
+        _right = new(IsLeft: false, task.State.Get(rule.RightStore, _keys, right.Values), right.Values);
+        _streamTime = task.Marks.Get(rule.LeftStore);
+        if (rule.Kind != JoinKind.Inner) task.EventTimeWork.Add(_unmatched = new UnmatchedRecords(task, rule, SendAlone));
+
+        Func<Maybe<TLeft>, Maybe<TRight>, Maybe<Joined<TLeft, TRight>>> fromLeft = JoinSteps.Pair;
+        Func<Maybe<TRight>, Maybe<TLeft>, Maybe<Joined<TLeft, TRight>>> fromRight = (own, partner) => JoinSteps.Pair(partner, own);
+        task.OutletOf(left.Step).Read((in item) => Receive(item, _left, _right, fromLeft));
+        task.OutletOf(right.Step).Read((in item) => Receive(item, _right, _left, fromRight));
+    }
+
+    private void Receive<TOwn, TOther>(
+        in Item<TKey, TOwn> item, Side<TOwn> own, Side<TOther> other, Func<Maybe<TOwn>, Maybe<TOther>, Maybe<Joined<TLeft, TRight>>> pair)
+    {
+        long streamTime = _streamTime.Raise(item.Time);
+        bool needsPartner = _rule.NeedsPartner(own.IsLeft);
+        if (item.Key.Exists) Keep(item, own);
+        if (!_task.Admit(_rule.Name, item.Time, item.Key.Exists || !needsPartner, item.Value.Exists)) return;
+        if (!item.Key.Exists)
+        {
+            _outlet.Send(item.With(pair(item.Value, default)));
+            return;
+        }
+
+        // A late record still gets the partners that are left, but it may have missed others.
+        if (item.Time <= _rule.ClosedUpTo(own.IsLeft, streamTime) || item.Time < own.Store.Raw.LiveFrom())
+            _task.Drop(DropReason.Late, _rule.Name, item.Time);
+        if (item.Time == streamTime) _unmatched?.Release(own.IsLeft, streamTime);
+
+        ReadOnlySpan<byte> key = own.Store.SerializeKey(item.Key.Value);
+        long from = Math.Max(item.Time - _rule.ReachMs(other.IsLeft), other.Store.Raw.LiveFrom());
+        long to = item.Time + _rule.ReachMs(own.IsLeft);
+        List<Cell> partners = other.Store.Raw.Read(key, from, to);
+        foreach (Cell partner in partners)
+        {
+            if (!_rule.NeedsPartner(other.IsLeft)) _unmatched!.Withdraw(other.IsLeft, key, partner.Time, item.Time);
+            _outlet.Send(new(item.Key, pair(item.Value, other.Read(partner.Value)), Math.Max(item.Time, partner.Time), item.Headers));
+        }
+        if (partners.Count > 0 || needsPartner) return;
+
+        // As in Kafka Streams, a record that arrives after the end of its window doesn't wait for the grace period.
+        if (to < streamTime) _outlet.Send(item.With(pair(item.Value, default)));
+        else _unmatched!.Add(own.IsLeft, key, item.Time, _value.WrittenSpan);
+    }
+
+    private void Keep<TOwn>(in Item<TKey, TOwn> item, Side<TOwn> own)
+    {
+        if (!item.Value.Exists)
+        {
+            // This deletes nothing. But a tombstone's time makes older records expire, as it does in Kafka Streams.
+            own.Store.Delete(item.Key.Value, item.Time, item.Time, tag: int.MaxValue);
+            return;
+        }
+        _value.ResetWrittenCount();
+        own.Values.Serialize(item.Value.Value, _value, new(MessageComponentType.Value, own.Store.Raw.Committed.Partition.Topic));
+        own.Store.Raw.Append(own.Store.SerializeKey(item.Key.Value), item.Time, _value.WrittenSpan);
+    }
+
+    private void SendAlone(bool isLeft, byte[] key, long time, ReadOnlySpan<byte> value) => _outlet.Send(new(
+        new(_left.Store.Raw.Deserialize(_keys, MessageComponentType.Key, key)),
+        JoinSteps.Pair(isLeft ? _left.Read(value) : default, isLeft ? default : _right.Read(value)),
+        time,
+        Headers.Empty));
+
+    private sealed record Side<T>(bool IsLeft, Store<TKey, T> Store, ISerde<T> Values)
+    {
+        public Maybe<T> Read(ReadOnlySpan<byte> value) => new(Store.Raw.Deserialize(Values, MessageComponentType.Value, value));
+    }
+}

@@ -1,0 +1,44 @@
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+
+namespace Sluice.Streams.Operators;
+
+/// <summary>What the aggregations of all kinds of windows share.</summary>
+internal abstract class WindowAggregate<TKey, TValue, TSum>(
+    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, Windows windows, Fold<TValue, TSum> fold)
+{
+    private readonly string _name = store.Raw.Committed.Description.Name;
+    private readonly Mark _streamTime = task.Marks.Get(store.Raw.Committed.Description.Name);
+
+    protected Store<TKey, TSum> Store => store;
+
+    protected Windows Windows => windows;
+
+    protected Fold<TValue, TSum> Fold => fold;
+
+    public void Receive(in Item<TKey, TValue> item)
+    {
+        // Kafka Streams drops tombstones only in sliding windows. The others count them, or give null to the function.
+        bool takesTombstone = windows.Kind != WindowKind.Sliding && (fold.IgnoresValues || item.Value.CanBePassed);
+        if (!task.Admit(_name, item.Time, item.Key.Exists, item.Value.Exists || takesTombstone)) return;
+        if (!Add(item, windows.ClosedUpTo(_streamTime.Raise(item.Time)))) task.Drop(DropReason.Late, _name, item.Time);
+    }
+
+    public Maybe<TSum> Find(Windowed<TKey> window, out long timestamp)
+    {
+        (long time, long tag) = windows.Locate(window);
+        timestamp = -1;
+        return time < store.Raw.LiveFrom() ? default : store.Find(window.Key, out timestamp, time, tag);
+    }
+
+    /// <summary>Adds a record to its windows. Returns false if it came too late for at least one.</summary>
+    protected abstract bool Add(in Item<TKey, TValue> item, long closedUpTo);
+
+    /// <summary>Stores and sends the new aggregate of a window.</summary>
+    protected void Write(in Item<TKey, TValue> item, Maybe<TSum> sum, long timestamp, long time, long tag = 0)
+    {
+        Maybe<TSum> old = outlet.NeedsOldValues ? store.Find(item.Key.Value, out _, time, tag) : default;
+        store.Set(item.Key.Value, sum, timestamp, time, tag);
+        outlet.Send(new(new(windows.At(item.Key.Value, time, tag)), sum, timestamp, item.Headers, old));
+    }
+}

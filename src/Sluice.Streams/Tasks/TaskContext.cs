@@ -1,0 +1,73 @@
+using Sluice.Streams.Operators;
+using Sluice.Streams.State;
+using Sluice.Streams.Topologies;
+
+namespace Sluice.Streams.Tasks;
+
+/// <summary>What the steps of one task share.</summary>
+internal sealed class TaskContext(TaskState state, ITaskOutput output, IServiceProvider services, TimeProvider clock)
+{
+    private const int MaxUnitsAhead = 1000;
+
+    private readonly Dictionary<Step, object> _outlets = [];
+
+    public TaskState State => state;
+
+    public IServiceProvider Services => services;
+
+    public TimeProvider Clock => clock;
+
+    public TaskMarks Marks { get; } = new();
+
+    /// <summary>The highest time of the task's records. It fires timers. As in Java, each step with windows has its own.</summary>
+    public Mark StreamTime => field ??= Marks.Get("/time");
+
+    public Dictionary<string, ISource> Sources { get; } = [];
+
+    /// <summary>This list and the next two are in the order of the steps.</summary>
+    public List<IDueWork> EventTimeWork { get; } = [];
+
+    public List<IDueWork> ClockWork { get; } = [];
+
+    public List<IHandlerCalls> Handlers { get; } = [];
+
+    /// <summary>The input whose first record is the current unit; null during due work.</summary>
+    public TaskInput? Input { get; set; }
+
+    public bool MayRunAhead { get; set; } = true;
+
+    /// <summary>True if the current unit contains others, so that its failure may not be its own.</summary>
+    public bool HasRunAhead { get; set; }
+
+    public Outlet<TKey, TValue> OutletOf<TKey, TValue>(Step<TKey, TValue> step)
+    {
+        if (!_outlets.TryGetValue(step, out object? outlet)) _outlets[step] = outlet = new Outlet<TKey, TValue>();
+        return (Outlet<TKey, TValue>)outlet;
+    }
+
+    public void Send(in OutputRecord record) => output.Send(record);
+
+    public void Drop(DropReason reason, string step, long time) =>
+        output.Dropped(new DroppedRecord(reason, step, Input?.Topic, Input?.Head.Offset ?? -1, time, StreamTime.Value));
+
+    /// <summary>Returns true if a record has what a step needs. Otherwise it reports the record as dropped.</summary>
+    public bool Admit(string step, long time, bool hasKey, bool hasValue)
+    {
+        if (hasKey && hasValue) return true;
+        Drop(hasKey ? DropReason.NoValue : DropReason.NoKey, step, time);
+        return false;
+    }
+
+    /// <summary>Does due work in the middle of the current unit, so that results keep the order of time. The rest comes after it.</summary>
+    public void RunAhead(IDueWork work)
+    {
+        // A thousand handlers that wait could outlast the transaction.
+        if (!MayRunAhead || Handlers.Count > 0) return;
+        for (int count = 0; count < MaxUnitsAhead && work.FindDue(); count++)
+        {
+            HasRunAhead = true;
+            work.Remove();
+            work.Run();
+        }
+    }
+}

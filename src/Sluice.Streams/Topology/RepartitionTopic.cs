@@ -1,0 +1,16 @@
+namespace Sluice.Streams.Topologies;
+
+/// <summary>An internal topic that brings records to the task of their new key.</summary>
+/// <param name="Partitions">The number that the application has asked for, if any.</param>
+/// <param name="Upstream">The topics whose records are written to it.</param>
+internal sealed record RepartitionTopic(string Name, int? Partitions, IReadOnlySet<string> Upstream)
+{
+    /// <summary>The settings that Kafka Streams gives such a topic. Records stay until the application deletes them.</summary>
+    public static IReadOnlyDictionary<string, string> Settings { get; } = new Dictionary<string, string>
+    {
+        ["cleanup.policy"] = "delete",
+        ["retention.ms"] = "-1",
+        ["segment.bytes"] = "52428800",
+        ["message.timestamp.type"] = "CreateTime",
+    };
+}

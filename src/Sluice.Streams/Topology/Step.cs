@@ -1,0 +1,31 @@
+using Sluice.Streams.Operators;
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+
+namespace Sluice.Streams.Topologies;
+
+/// <summary>A node of the graph that the application has declared. All tasks share it, so it holds none of their state.</summary>
+internal abstract class Step(StepGraph graph, IReadOnlySet<string> sources)
+{
+    public StepGraph Graph => graph;
+
+    /// <summary>The topics whose records reach it without passing another topic.</summary>
+    public IReadOnlySet<string> Sources => sources;
+
+    public List<StoreDescription> Stores { get; } = [];
+
+    /// <summary>Creates its operator for a task.</summary>
+    public abstract void Connect(TaskContext task);
+}
+
+/// <summary>A step whose results have these types.</summary>
+internal sealed class Step<TKey, TValue>(StepGraph graph, IReadOnlySet<string> sources, Action<TaskContext, Outlet<TKey, TValue>> connect)
+    : Step(graph, sources)
+{
+    public override void Connect(TaskContext task) => connect(task, task.OutletOf(this));
+
+    /// <summary>Adds a step that reads only this one.</summary>
+    public Step<TNewKey, TResult> Then<TNewKey, TResult>(
+        Func<TaskContext, Outlet<TNewKey, TResult>, Outlet<TKey, TValue>.Receiver> create) =>
+        Graph.Add<TNewKey, TResult>([this], (task, outlet) => task.OutletOf(this).Read(create(task, outlet)));
+}
