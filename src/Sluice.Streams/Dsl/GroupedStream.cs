@@ -23,7 +23,7 @@ public sealed class GroupedStream<TKey, TValue>
         TableSteps.Aggregate(_flow, name, Fold.Aggregate(serde ?? _flow.Graph.Serdes.Get<TResult>(), seed, add));
 
     /// <summary>Divides the records of each key by their times.</summary>
-    public WindowedStream<TKey, TValue> Window(Windows windows)
+    public WindowedStream<TKey, TValue> Window(TimeWindows windows)
     {
         ArgumentNullException.ThrowIfNull(windows);
         return new(_flow, windows);

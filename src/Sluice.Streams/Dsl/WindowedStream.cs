@@ -8,9 +8,9 @@ namespace Sluice.Streams;
 public sealed class WindowedStream<TKey, TValue>
 {
     private readonly Flow<TKey, TValue> _flow;
-    private readonly Windows _windows;
+    private readonly TimeWindows _windows;
 
-    internal WindowedStream(Flow<TKey, TValue> flow, Windows windows) => (_flow, _windows) = (flow, windows);
+    internal WindowedStream(Flow<TKey, TValue> flow, TimeWindows windows) => (_flow, _windows) = (flow, windows);
 
     /// <summary>Counts the records in each window.</summary>
     public WindowedTable<TKey, long> Count(string name) => Add(name, Fold.Count<TValue>(_flow.Graph.Serdes));

@@ -8,11 +8,11 @@ namespace Sluice.Streams;
 /// <summary>The current aggregate of each key and window. A window that expires sends no tombstone.</summary>
 public sealed class WindowedTable<TKey, TValue> : KTable<Windowed<TKey>, TValue>
 {
-    private readonly Windows _windows;
+    private readonly TimeWindows _windows;
     private readonly ISerde<TKey> _keys;
     private KStream<Windowed<TKey>, TValue>? _closed;
 
-    internal WindowedTable(Flow<Windowed<TKey>, TValue> flow, string name, Windows windows, ISerde<TKey> keys)
+    internal WindowedTable(Flow<Windowed<TKey>, TValue> flow, string name, TimeWindows windows, ISerde<TKey> keys)
         : base(flow, name) => (_windows, _keys) = (windows, keys);
 
     /// <summary>The results that are still to be sent have a store of their own, in which nothing expires.</summary>

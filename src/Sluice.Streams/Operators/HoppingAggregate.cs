@@ -5,7 +5,7 @@ namespace Sluice.Streams.Operators;
 
 /// <summary>Aggregates in windows that begin at each multiple of the advance.</summary>
 internal sealed class HoppingAggregate<TKey, TValue, TSum>(
-    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, Windows windows, Fold<TValue, TSum> fold)
+    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, TimeWindows windows, Fold<TValue, TSum> fold)
     : WindowAggregate<TKey, TValue, TSum>(task, store, outlet, windows, fold)
 {
     protected override bool Add(in Item<TKey, TValue> item, long closedUpTo)

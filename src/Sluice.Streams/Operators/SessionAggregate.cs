@@ -5,7 +5,7 @@ namespace Sluice.Streams.Operators;
 
 /// <summary>Merges a record with all sessions of its key that are at most the gap away. An entry's time is its session's end.</summary>
 internal sealed class SessionAggregate<TKey, TValue, TSum>(
-    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, Windows windows, Fold<TValue, TSum> fold)
+    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, TimeWindows windows, Fold<TValue, TSum> fold)
     : WindowAggregate<TKey, TValue, TSum>(task, store, outlet, windows, fold)
 {
     private readonly List<Stored<TSum>> _near = [];

@@ -10,7 +10,7 @@ namespace Sluice.Streams.Operators;
 /// </summary>
 /// <remarks>Records are not kept. A new window is a copy of its neighbour, and a window's timestamp is that of its last record.</remarks>
 internal sealed class SlidingAggregate<TKey, TValue, TSum>(
-    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, Windows windows, Fold<TValue, TSum> fold)
+    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, TimeWindows windows, Fold<TValue, TSum> fold)
     : WindowAggregate<TKey, TValue, TSum>(task, store, outlet, windows, fold)
 {
     private readonly List<Cell> _near = [];

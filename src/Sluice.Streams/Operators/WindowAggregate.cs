@@ -5,14 +5,14 @@ namespace Sluice.Streams.Operators;
 
 /// <summary>What the aggregations of all kinds of windows share.</summary>
 internal abstract class WindowAggregate<TKey, TValue, TSum>(
-    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, Windows windows, Fold<TValue, TSum> fold)
+    TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, TimeWindows windows, Fold<TValue, TSum> fold)
 {
     private readonly string _name = store.Raw.Committed.Description.Name;
     private readonly Mark _streamTime = task.Marks.Get(store.Raw.Committed.Description.Name);
 
     protected Store<TKey, TSum> Store => store;
 
-    protected Windows Windows => windows;
+    protected TimeWindows Windows => windows;
 
     protected Fold<TValue, TSum> Fold => fold;
 

@@ -4,7 +4,7 @@ using System.Buffers.Binary;
 namespace Sluice.Streams.Operators;
 
 /// <summary>Java's format of a windowed key: the key, the end if it is a session, and the start. Times are big-endian int64.</summary>
-internal sealed class WindowedSerde<TKey>(ISerde<TKey> keys, Windows windows) : ISerde<Windowed<TKey>>, IWindowedSerde
+internal sealed class WindowedSerde<TKey>(ISerde<TKey> keys, TimeWindows windows) : ISerde<Windowed<TKey>>, IWindowedSerde
 {
     private readonly bool _hasEnd = windows.Kind == WindowKind.Session;
 

@@ -7,9 +7,9 @@ namespace Sluice.Streams;
 /// Divides a key's records by their times. A window closes when a record of any key in the partition has passed its end and the grace
 /// period. The clock closes no window. Records for closed windows are dropped and counted.
 /// </summary>
-public sealed class Windows
+public sealed class TimeWindows
 {
-    private Windows(WindowKind kind, long sizeMs, long advanceMs, long graceMs)
+    private TimeWindows(WindowKind kind, long sizeMs, long advanceMs, long graceMs)
     {
         Kind = kind;
         SizeMs = sizeMs;
@@ -35,25 +35,25 @@ public sealed class Windows
     private long LeastRetentionMs => (Kind == WindowKind.Sliding ? 2 * SizeMs : SizeMs) + GraceMs;
 
     /// <summary>Windows that follow one another, counted from 1970 in UTC. Each record is in one.</summary>
-    public static Windows Tumbling(TimeSpan size, TimeSpan grace = default) => Hopping(size, size, grace);
+    public static TimeWindows Tumbling(TimeSpan size, TimeSpan grace = default) => Hopping(size, size, grace);
 
     /// <summary>Windows that overlap, because one begins after each <paramref name="advance"/>.</summary>
-    public static Windows Hopping(TimeSpan size, TimeSpan advance, TimeSpan grace = default)
+    public static TimeWindows Hopping(TimeSpan size, TimeSpan advance, TimeSpan grace = default)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(advance, size);
         return new(WindowKind.Hopping, EventTime.ToMs(size, atLeastMs: 1), EventTime.ToMs(advance, atLeastMs: 1), EventTime.ToMs(grace));
     }
 
     /// <summary>One window for each distinct set of records that are at most <paramref name="size"/> apart.</summary>
-    public static Windows Sliding(TimeSpan size, TimeSpan grace = default) =>
+    public static TimeWindows Sliding(TimeSpan size, TimeSpan grace = default) =>
         new(WindowKind.Sliding, EventTime.ToMs(size, atLeastMs: 1), advanceMs: 0, EventTime.ToMs(grace));
 
     /// <summary>Windows that grow until a key has had no record for longer than <paramref name="gap"/>.</summary>
-    public static Windows Session(TimeSpan gap, TimeSpan grace = default) =>
+    public static TimeWindows Session(TimeSpan gap, TimeSpan grace = default) =>
         new(WindowKind.Session, EventTime.ToMs(gap, atLeastMs: 1), advanceMs: 0, EventTime.ToMs(grace));
 
     /// <summary>Keeps closed windows for queries. The time counts from a window's start, or from a session's end.</summary>
-    public Windows WithRetention(TimeSpan retention) =>
+    public TimeWindows WithRetention(TimeSpan retention) =>
         new(Kind, SizeMs, AdvanceMs, GraceMs) { RetentionMs = EventTime.ToMs(retention, LeastRetentionMs) };
 
     /// <summary>Returns the serde for keys of these windows in a topic. Its format is that of Kafka Streams.</summary>

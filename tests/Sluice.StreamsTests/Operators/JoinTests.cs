@@ -1,0 +1,72 @@
+using Sluice.Streams;
+using Sluice.Streams.Tasks;
+using Xunit;
+
+namespace Sluice.StreamsTests.Operators;
+
+public sealed class JoinTests
+{
+    [Fact]
+    public async Task A_left_join_waits_for_an_input_with_lag_and_sends_a_record_alone_only_after_its_window()
+    {
+        TopologyDriver driver = LeftJoin();
+        driver.Core.Inputs[1].HasLag = true;
+        driver.AddWords("left", "a1 b2 c20 z100");
+        await driver.RunAsync();
+        driver.AddWords("right", "a3 c30 z100");
+        driver.Core.Inputs[1].HasLag = false;
+        await driver.RunAsync();
+        Assert.Equal("a1+a3 b2+ c20+c30 z100+z100", driver.Text("out"));
+        Assert.Empty(driver.Drops);
+    }
+
+    [Fact]
+    public async Task Records_that_cannot_find_their_partners_are_reported()
+    {
+        TopologyDriver driver = LeftJoin();
+        driver.AddWords("right", "z100 a90 a89");
+        driver.Add("right", (string?)null, "value", 100_000);
+        await driver.PipeAsync("right", "key", (string?)null, 100_000);
+        Assert.Equal([DropReason.Late, DropReason.NoKey, DropReason.NoValue], driver.Drops.Select(drop => drop.Reason));
+    }
+
+    [Fact]
+    public async Task A_failure_of_an_unmatched_record_is_not_blamed_on_the_record_that_has_closed_its_window()
+    {
+        TopologyDriver driver = LeftJoin(failsFor: "b2");
+        driver.AddWords("left", "a1 b2 c3 y50 z100");
+        await driver.RunAsync();
+        Assert.Equal(new WorkUnit("join-left-shared-join-store", 2000, "62"), driver.Core.Failure?.Unit);
+        driver.Core.Skip();
+        await driver.RunAsync();
+        Assert.Equal("a1+ c3+ y50+", driver.Text("out"));
+    }
+
+    [Fact]
+    public async Task Many_unmatched_records_are_released_over_several_commits()
+    {
+        TopologyDriver driver = LeftJoin();
+        for (int index = 0; index < 1500; index++) await driver.PipeAsync("left", $"{index}", $"{index}", index);
+        driver.AddWords("right", "z100");
+        await driver.Core.RunAsync(maxUnits: 1, CancellationToken.None);
+        Assert.InRange(driver["out"].Count, 1, 1000);
+        driver.Restart();
+        await driver.RunAsync();
+        Assert.Equal(Enumerable.Range(0, 1500).Select(index => $"{index}+"), driver.Values<string>("out"));
+    }
+
+    [Fact]
+    public async Task A_table_comes_first_at_equal_times_and_an_absent_number_differs_from_zero()
+    {
+        var driver = new TopologyDriver(streams => streams.From<int, long>("in").LeftJoin(streams.Table<int, long>("table")).To("out"));
+        driver.Add("in", 0, 7L, time: 1);
+        driver.Add("in", 0, 8L, time: 2);
+        driver.Add("table", 0, 0L, time: 1);
+        await driver.PipeAsync("table", 0, (long?)null, time: 2);
+        Assert.Equal([new(7, 0, true, HasRight: true), new(8, 0, true, HasRight: false)], driver.Values<Joined<long, long>>("out"));
+    }
+
+    private static TopologyDriver LeftJoin(string? failsFor = null) => new(streams => streams.From<string, string>("left")
+        .LeftJoin("join", streams.From<string, string>("right"), within: TimeSpan.FromSeconds(10))
+        .Select(pair => pair.Left == failsFor ? throw new InvalidOperationException() : $"{pair.Left}+{pair.Right}").To("out"));
+}
