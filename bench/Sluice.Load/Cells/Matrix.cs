@@ -60,6 +60,8 @@ internal static class Matrix
         new ClosedLoopCell("produce-flush-1", false, 1024, 1, 1, 4_000) { IsFlushed = true },
         new ClosedLoopCell("produce-flush-16", false, 1024, 16, 1, 16_000) { IsFlushed = true },
         new ClosedLoopCell("produce-flush-64", false, 1024, 64, 1, 32_000) { IsFlushed = true },
+        .. SharedFlushCell.All,
+        new RescanCell("rescan") { MostPairs = 3, KeepsDiskBusy = true },
         new FairnessCell("fairness-produce-1k", FloodKind.ProduceSmall, 64),
         new FairnessCell("fairness-produce-1m", FloodKind.ProduceLarge, 4),
         new FairnessCell("fairness-fetch-1m", FloodKind.Fetch, 4),
@@ -114,6 +116,10 @@ internal static class Matrix
         {
             Title = "3 nodes: TLS, ACLs, lz4, 3 groups", Nodes = 3, Counted = "records", AlsoUnit = "ms p99 of the acknowledgement",
             WarmTimes = 9,
+        },
+        new ProductionCell("flush-production", Partitions: 1_000, BatchesPerSecond: 50, Seconds: 7)
+        {
+            IsFlushed = true, Nodes = 3, Counted = "records", AlsoUnit = "ms p99 of the acknowledgement", WarmTimes = 9,
         },
         new ManyPartitionsCell("node-5k", Topics: 5, PartitionsPerTopic: 1_000)
         {

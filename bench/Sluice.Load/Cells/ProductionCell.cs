@@ -8,6 +8,9 @@ namespace Sluice.Load.Cells;
 /// </summary>
 internal sealed record ProductionCell(string Name, int Partitions, int BatchesPerSecond, int Seconds) : Cell(Name)
 {
+    /// <summary>True if Sluice flushes before it acknowledges. Apache Kafka never does here.</summary>
+    public bool IsFlushed { get; init; }
+
     public override string Mode => Name;
 
     // The tool prepares topics, and brokers reach their controllers, without a login.
@@ -16,6 +19,7 @@ internal sealed record ProductionCell(string Name, int Partitions, int BatchesPe
         .. SecureListener.Settings(hasLogins: true), .. SecureListener.BetweenNodes,
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         $"super.users=User:ANONYMOUS;User:{SecureListener.NodeUser}", $"offsets.topic.replication.factor={Nodes}",
+        .. IsFlushed && kind == ServerKind.Sluice ? [SharedFlushCell.Setting] : Array.Empty<string>(),
     ];
 
     public override IWorkload Open(Server server, RunPlace place) => new ProductionWorkload(this, server, place);

@@ -48,7 +48,7 @@ internal sealed class NodeNetwork
         var lane = new LaneSettings("", MailboxCapacity: 65_536, SpinNs: settings.Network.SpinUs * 1000);
         for (int i = 0; i < loops.Length; i++)
         {
-            var state = new LoopState(parts.RequestFlush, maxPlainBytes, accounts.WaitingFetches, seams.Scheduler.Time, loops.Length);
+            var state = new LoopState(parts.RequestFlushes, maxPlainBytes, accounts.WaitingFetches, seams.Scheduler.Time, loops.Length);
             var dispatcher = new RequestDispatcher(table, parts.View, Quotas, heap, seams.MemoryWarnings, state);
             loops[i] = new ProcessorLoop($"processor-{i}", limits, dispatcher, Connections, memory, log)
             {

@@ -178,6 +178,12 @@ internal sealed class NodeParts
             flusher.RequestFlush(partition);
     }
 
+    /// <summary>The same for partitions that should share a flush.</summary>
+    public void RequestFlushes(List<Partition> partitions)
+    {
+        foreach (LogFlusher flusher in _flushers.Values) flusher.RequestFlushes(partitions);
+    }
+
     /// <summary>
     /// Removes a retired replica from the checkpoint files and waits for its last flush, repair, compaction and move. They write files by
     /// their names, so they must have ended before the folder is renamed, because a new topic may get the old name.
@@ -213,8 +219,9 @@ internal sealed class NodeParts
 
     private void AddFlushers(LogDirectories directories, NodeEvents events)
     {
+        bool shares = _settings.Disk.FlushBeforeAck;
         foreach (LogDirectory directory in directories.Data)
-            _flushers.Add(directory, new LogFlusher(_seams.Scheduler, _seams.Io, directory, RequestFlush, events.OnLaneFailed));
+            _flushers.Add(directory, new LogFlusher(_seams.Scheduler, _seams.Io, directory, shares, RequestFlush, events.OnLaneFailed));
     }
 
     private void UseLoops()

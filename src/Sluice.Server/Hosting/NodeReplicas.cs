@@ -55,6 +55,7 @@ internal static class NodeReplicas
         Throttle = parts.Partitions.FollowerThrottle,
         Tiering = parts.Tiering,
         RequestFlush = parts.RequestFlush,
+        RequestFlushes = parts.RequestFlushes,
         WriteCheckpoints = parts.Housekeeping.WriteCheckpoints,
         Log = seams.Loggers.Logs,
     };

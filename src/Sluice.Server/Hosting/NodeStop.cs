@@ -69,7 +69,7 @@ internal sealed class NodeStop(
         Lane[] writers = [parts.Replicas.Lane, parts.Housekeeping.Lane];
         Action<Action>[] steps =
         [
-            parts.Network.Pool.Drain, CommitAndSend, writers.Drain, parts.DirectoryLanes.Drain, CommitAndSend, FlushLanes().Drain,
+            parts.Network.Pool.Drain, CommitAndSend, writers.Drain, parts.DirectoryLanes.Drain, CommitAndSend, DrainFlushes,
             CommitAndSend,
         ];
         Run(0);
@@ -143,10 +143,11 @@ internal sealed class NodeStop(
     private void StopWriting(IReadOnlyList<PartitionLog>? logs)
     {
         seams.Scheduler.Stop(parts.Replicas.Lane);
-        parts.DirectoryLanes.Drain(() => FlushLanes().Drain(() => parts.Housekeeping.Lane.Post(lane => CloseLogs(logs, lane))));
+        parts.DirectoryLanes.Drain(() =>
+            LogFlusher.Drain(parts.LogFlushers, closesJournals: true, () => parts.Housekeeping.Lane.Post(lane => CloseLogs(logs, lane))));
     }
 
-    private Lane[] FlushLanes() => [.. parts.LogFlushers.SelectMany(static flusher => flusher.Lanes)];
+    private void DrainFlushes(Action onDone) => LogFlusher.Drain(parts.LogFlushers, closesJournals: false, onDone);
 
     /// <summary>Runs on the housekeeping lane, which may wait for the disk. Nobody else uses the logs any more.</summary>
     private void CloseLogs(IReadOnlyList<PartitionLog>? logs, Lane lane)

@@ -27,6 +27,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     private ProducePartition[] _slots = new ProducePartition[1];
     private byte[] _names = [];
     private List<ProduceWaiter>? _waiters;
+    private FlushRequests? _flushes;
     private RequestContext? _context;
     private PublishedView? _view;
     private int _topicCount;
@@ -167,14 +168,18 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             Context.Connection.CountActivity(Context, partition.TopicId, TopicRole.Producer, result.RecordsLength, records);
             WaitIfNeeded(slot, partition, batch.LastOffset + 1, outcome);
         }
-        if (--_staged == 0 && _open > 1) ReleaseRecords();
+        if (--_staged == 0) _flushes?.Submit();
+        if (_staged == 0 && _open > 1) ReleaseRecords();
         CompleteOne();
     }
 
     /// <summary>The wait for an acknowledgement is over. A waiter of an earlier request is ignored.</summary>
     public void OnAcknowledged(ProduceWaiter waiter)
     {
-        if (waiter.Generation != _generation || _waiters is null || !_waiters.Remove(waiter)) return;
+        if (waiter.Generation != _generation || _waiters is null || waiter.Index < 0) return;
+        ProduceWaiter last = _waiters[waiter.Index] = _waiters[^1];
+        last.Index = waiter.Index;
+        _waiters.RemoveAt(_waiters.Count - 1);
         if (waiter.Error != ErrorCode.None) _slots[waiter.Slot].Refuse(waiter.Error);
         CompleteOne();
     }
@@ -186,6 +191,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         while (_waiters.Count > 0)
         {
             ProduceWaiter waiter = _waiters[^1];
+            waiter.Index = -1;
             _waiters.RemoveAt(_waiters.Count - 1);
             _slots[waiter.Slot].Partition!.StopWaiting(waiter);
             _slots[waiter.Slot].Refuse(ErrorCode.RequestTimedOut);
@@ -212,7 +218,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         bool needsFollowers = Acks == -1 || (Acks == 1 && !outcome.HasLease && outcome.HasEnoughInSync);
         bool needsCommit = needsFollowers && outcome.HighWatermark < endOffset;
         bool needsFlush = Acks != 0 && outcome.FlushIsDue && outcome.FlushedEnd < endOffset;
-        if (outcome.FlushIsDue || outcome.HasRolled) pool.RequestFlush(partition);
+        if (outcome.FlushIsDue || outcome.HasRolled) (_flushes ??= pool.CreateFlushRequests()).Add(partition);
         if (!needsCommit && !needsFlush)
         {
             if (Acks == -1 && !outcome.HasEnoughInSync) _slots[slotIndex].Refuse(ErrorCode.NotEnoughReplicasAfterAppend);
@@ -233,6 +239,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         if (!_isWaiting) Context.Loop.Counters.OnProduceWaits(begins: true);
         _isWaiting = true;
         _waiters ??= [];
+        waiter.Index = _waiters.Count;
         _waiters.Add(waiter);
         _open++;
         if (!IsArmed) Context.Loop.Lane.Arm(this, Context.Loop.Lane.Now.PlusMs(Math.Max(0, TimeoutMs)));

@@ -4,7 +4,7 @@ using Sluice.Server.Replicas.Partitions;
 namespace Sluice.Server.Produce;
 
 /// <summary>Keeps the produce operations of one loop, so that requests can use their arrays again. Only that loop may use it.</summary>
-internal sealed class ProducePool(Action<Partition> requestFlush)
+internal sealed class ProducePool(Action<List<Partition>> requestFlushes)
 {
     /// <summary>More than the requests of a busy step are not kept.</summary>
     private const int MaxKept = 1024;
@@ -20,6 +20,5 @@ internal sealed class ProducePool(Action<Partition> requestFlush)
         if (_spare.Count < MaxKept) _spare.Push(operation);
     }
 
-    /// <summary>Asks the flusher of the partition's directory to flush it.</summary>
-    public void RequestFlush(Partition partition) => requestFlush(partition);
+    public FlushRequests CreateFlushRequests() => new(requestFlushes);
 }

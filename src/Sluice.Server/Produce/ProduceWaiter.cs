@@ -14,6 +14,9 @@ internal sealed class ProduceWaiter(Lane lane, ProduceOperation operation, int s
     /// <summary>Tells apart the requests that use the same operation one after the other.</summary>
     public int Generation { get; } = generation;
 
+    /// <summary>Its place among the waiters of the request, which may be thousands, or −1 if its time is over.</summary>
+    public int Index { get; set; }
+
     /// <inheritdoc/>
     public override void Run(Lane lane) => operation.OnAcknowledged(this);
 }

@@ -12,6 +12,7 @@ using Sluice.Storage.Disks;
 using Sluice.Storage.Keeping;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Moves;
+using Sluice.Storage.Recovery;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Server.Replicas;
@@ -171,6 +172,7 @@ internal sealed class ReplicaLoader(
         try
         {
             InventoryId.Establish(directory);
+            ReplayJournal(directory);
             var kept = new KeptFolders(services, image, directory, settings, _startedAtMs);
             var finder = new ReplicaFinder(services, image, directory, ids, kept);
             finder.Find(queue);
@@ -192,6 +194,14 @@ internal sealed class ReplicaLoader(
             lane.Post(worker => OpenLogs(directory, queue, worker));
         }
         OnWorkDone();
+    }
+
+    private void ReplayJournal(LogDirectory directory)
+    {
+        var replay = new JournalReplay(directory);
+        replay.Run();
+        foreach (string path in replay.CorruptFiles) services.Log.JournalCorrupt(path);
+        if (replay.ReplayedBytes > 0) services.Log.JournalReplayed(replay.ReplayedBytes, directory.Path);
     }
 
     private Uuid? AssignedDirectory(TopicPartition partition) =>

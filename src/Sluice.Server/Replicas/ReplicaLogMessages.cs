@@ -84,6 +84,14 @@ internal static partial class ReplicaLogMessages
         + "the disk.")]
     public static partial void TopicIdRepaired(this ILogger log, string path);
 
+    [LoggerMessage(10220, LogLevel.Information, "Wrote {Bytes} bytes from the journal of {Directory} to their segments again.")]
+    public static partial void JournalReplayed(this ILogger log, long bytes, string directory);
+
+    [LoggerMessage(10221, LogLevel.Warning,
+        "Found damage in the journal {Path}, and replayed only its intact entries. After a power cut, some logs here may lack their newest "
+        + "acknowledged records, which are copied from other replicas if there are any. Check the disk.")]
+    public static partial void JournalCorrupt(this ILogger log, string path);
+
     [LoggerMessage(59, LogLevel.Warning,
         "{Path} is not needed any more, but could not be deleted: {Reason}. Delete it yourself. Otherwise the next start tries it again.")]
     public static partial void NotDeleted(this ILogger log, string path, string reason);

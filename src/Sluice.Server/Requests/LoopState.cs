@@ -11,13 +11,13 @@ namespace Sluice.Server.Requests;
 /// may use it.
 /// </summary>
 internal sealed class LoopState(
-    Action<Partition> requestFlush, int maxPlainBytes, MemoryAccount waitingFetches, TimeProvider time, int loops = 1)
+    Action<List<Partition>> requestFlushes, int maxPlainBytes, MemoryAccount waitingFetches, TimeProvider time, int loops = 1)
 {
     /// <summary>Batches that are written at the end of the loop's step.</summary>
     public AppendCollector Appends { get; } = new(time);
 
     /// <summary>Produce operations that can be used again.</summary>
-    public ProducePool Produces { get; } = new(requestFlush);
+    public ProducePool Produces { get; } = new(requestFlushes);
 
     /// <summary>Fetch operations that can be used again.</summary>
     public FetchPool Fetches { get; } = new(waitingFetches, loops);

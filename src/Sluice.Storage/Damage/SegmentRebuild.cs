@@ -149,7 +149,11 @@ public sealed class SegmentRebuild : IDisposable
             foreach (var (entry, endOffset) in _otherEpochs) EpochReplay.Correct(state, entry, endOffset);
             bool isMixed = IsCompactedDifferently(files.Segment);
             DoubtWhatChanges(isMixed);
-            if (!ProducerSnapshots.IsValid(state, _doneTo)) ProducerSnapshots.Write(state, _doneTo, _producers);
+            if (!ProducerSnapshots.IsValid(state, _doneTo))
+            {
+                ProducerSnapshots.Write(state, _doneTo, _producers);
+                LogClose.FlushFile(state, SegmentFiles.Path(state.Path, _doneTo, SegmentFiles.ProducerSnapshot));
+            }
             if (_doneTo < EndOffset) SplitOffRest(nowMs);
             return SegmentSwap.TryReplace(state, [_old.Segment], files, () =>
             {

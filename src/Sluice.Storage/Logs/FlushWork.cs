@@ -1,5 +1,6 @@
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Journal;
 
 namespace Sluice.Storage.Logs;
 
@@ -43,6 +44,12 @@ public sealed class FlushWork
     /// <summary>The indexes of all segments that end here or before are among what is flushed, or were before.</summary>
     internal long IndexedEnd { get; set; }
 
+    /// <summary>The base offset of the last segment that is flushed, or null.</summary>
+    internal long? LastBaseOffset { get; set; }
+
+    /// <summary>The ticket of the active segment, and the size of that segment, if both become durable.</summary>
+    internal (JournalTicket Ticket, int Bytes)? Ticketed { get; set; }
+
     internal void Add(LeasedFile log) => _logs.Add(log);
 
     internal void Add(string path) => _files.Add(path);
@@ -59,7 +66,7 @@ public sealed class FlushWork
     {
         try
         {
-            foreach (LeasedFile log in _logs) FlushLog(log);
+            foreach (LeasedFile log in _logs) log.FlushIfExists();
             foreach (string path in _files) FlushFile(path);
             if (_epochFile is not null) _state.SaveEpochs(_epochFile);
             if (_directory is not null) SyncNames(_directory);
@@ -76,19 +83,6 @@ public sealed class FlushWork
     {
         _disk.SyncDirectory(directory);
         if (DiskPaths.ParentOf(directory) is { Length: > 0 } parent) _disk.SyncDirectory(parent);
-    }
-
-    private static void FlushLog(LeasedFile log)
-    {
-        try
-        {
-            using FileLease lease = log.Acquire();
-            lease.File.Flush();
-        }
-        catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
-        {
-            // The segment was deleted since.
-        }
     }
 
     private void FlushFile(string path)

@@ -13,6 +13,8 @@ internal sealed class LeasedFile : IDisposable
     private readonly FileLeases _leases;
     private readonly Lock _opening = new();
     private FileLease? _open;
+    private Lock? _flushing;
+    private volatile DiskException? _flushFailure;
     private volatile bool _finished;
     private volatile string _path;
 
@@ -55,6 +57,46 @@ internal sealed class LeasedFile : IDisposable
     /// client may take any time to receive a response, and the rest of the node needs descriptors, too.
     /// </summary>
     public FileLease? TryAcquireForResponse() => TryAcquireOpen() ?? (_leases.TryMakeRoom() ? Acquire() : null);
+
+    /// <summary>
+    /// Flushes the file, from any lane. The system reports a failure only once, so flushes take turns, and all later ones fail too.
+    /// Otherwise one of them could give up the journal's copy of bytes that never reached the disk.
+    /// </summary>
+    public void Flush()
+    {
+        using FileLease lease = Acquire();
+        lock (LazyInitializer.EnsureInitialized(ref _flushing, static () => new Lock()))
+        {
+            ThrowIfFlushFailed();
+            try
+            {
+                lease.File.Flush();
+            }
+            catch (DiskException failure) when (failure.Failure != DiskFailure.NotFound)
+            {
+                _flushFailure = failure;
+                throw;
+            }
+        }
+    }
+
+    /// <summary>The same for a segment that may have been deleted since.</summary>
+    public void FlushIfExists()
+    {
+        try
+        {
+            Flush();
+        }
+        catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
+        {
+            ThrowIfFlushFailed();
+        }
+    }
+
+    public void ThrowIfFlushFailed()
+    {
+        if (_flushFailure is { } failure) throw failure;
+    }
 
     /// <summary>Notes the new path after the file or its directory was renamed.</summary>
     public void RenamedTo(string path) => _path = path;

@@ -3,6 +3,7 @@ using Sluice.Protocol.Errors;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 using Sluice.Storage.Space;
@@ -165,6 +166,7 @@ internal sealed class LogAppender(LogState state)
     {
         if (_sliceCount == 0) return;
         var segment = state.Segments.Active;
+        if (state.Directory.Journal is { } journal && state.Ticket is null) JournalTicket.Issue(state, journal);
         while (true)
         {
             try
@@ -275,8 +277,7 @@ internal sealed class LogAppender(LogState state)
         try
         {
             state.Segments.Active.CutBack();
-            using FileLease lease = state.Segments.Active.Log.Acquire();
-            lease.File.Flush();
+            state.Segments.Active.Log.Flush();
         }
         catch (DiskException e)
         {

@@ -1,3 +1,4 @@
+using Sluice.Storage.Journal;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
@@ -14,6 +15,7 @@ internal static class LogClose
 
     public static void Rename(LogState state, string path)
     {
+        JournalTicket.Revoke(state);
         state.Origin = null;
         state.Directory.Disk.Rename(state.Path, path);
         OnRenamed(state, path);
@@ -39,7 +41,7 @@ internal static class LogClose
     /// <summary>Flushes the files of a segment.</summary>
     internal static void Flush(LogState state, LogSegment segment)
     {
-        using (var lease = segment.Log.Acquire()) lease.File.Flush();
+        segment.Log.Flush();
         FlushFile(state, segment.Offsets.Entries.Path);
         FlushFile(state, segment.Times.Entries.Path);
         FlushFile(state, segment.Aborted.Entries.Path);

@@ -1,4 +1,5 @@
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 
@@ -60,6 +61,7 @@ public sealed class LogClosing
     /// <summary>The first step: writes the files. Returns null if there is nothing to flush.</summary>
     internal static LogClosing? Begin(LogState state)
     {
+        JournalTicket.Revoke(state);
         if (state.AsOpened?.IsStillSo(state) == true) return null;
         state.Segments.Active.Finish();
 

@@ -5,6 +5,7 @@ using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 using Sluice.Storage.Space;
@@ -27,6 +28,7 @@ public sealed partial class LogDirectory : IDisposable
     private readonly Lock _gate = new();
     private readonly List<Action<LogDirectory>> _onOffline = [];
     private readonly Action? _interleave;
+    private readonly IDisk _plainDisk;
     private IDisposable? _lock;
     private volatile string? _offlineReason;
 
@@ -35,6 +37,7 @@ public sealed partial class LogDirectory : IDisposable
         Path = path;
         Space = new DirectorySpace(services.Disk, path, services.Space);
         Disk = new RoomMakingDisk(services.Disk, Space);
+        _plainDisk = services.Disk;
         Files = services.Files;
         IndexBudget = services.Indexes;
         ProducerMemory = services.Producers;
@@ -97,6 +100,9 @@ public sealed partial class LogDirectory : IDisposable
 
     /// <summary>The inventories of another id that were found when the logs were opened.</summary>
     internal Damage.DiscardedInventories DiscardedInventories { get; } = new();
+
+    /// <summary>Null unless its logs share their flushes.</summary>
+    internal FlushJournal? Journal { get; private set; }
 
     /// <summary>The marker that a clean stop leaves.</summary>
     public CleanShutdownFile CleanShutdown { get; }
@@ -254,6 +260,9 @@ public sealed partial class LogDirectory : IDisposable
 
     /// <summary>Returns true if <see cref="TryFlushAll"/> reaches the files of a folder.</summary>
     internal bool Holds(IReadOnlyList<DiskEntry> files) => _lock is IVolume volume && volume.Holds(files);
+
+    /// <summary>Lets the logs share their flushes. Nothing is written before a log is appended to.</summary>
+    internal FlushJournal StartJournal() => Journal = new FlushJournal(this, _plainDisk);
 
     /// <summary>The lock of a partition whose log is in this directory.</summary>
     internal LeafLock CreateLock() => new(_interleave);

@@ -17,7 +17,8 @@ internal static class LogFlush
         work.IndexedEnd = state.Segments[Math.Min(at, state.Segments.Count - 1)].BaseOffset;
         if (state.TopicIdIsUnsynced) work.Add(state.TopicIdPath);
         state.TopicIdIsUnsynced = false;
-        if (state.DirectoryIsDirty) work.AddDirectory(state.Path);
+        if (state.Ticket is { } ticket && ticket.Segment.BaseOffset < upTo) work.Ticketed = (ticket, ticket.Segment.SizeBytes);
+        if (state.DirectoryIsDirty || work.Ticketed is { Ticket.DurableBytes: null }) work.AddDirectory(state.Path);
         state.DirectoryIsDirty = false;
         if (state.Epochs.IsDirty) work.AddEpochs();
         return work;
@@ -51,17 +52,21 @@ internal static class LogFlush
         state.IsFolderDurable = true;
         state.RecoveryPoint = Math.Max(state.RecoveryPoint, Math.Min(done.UpToOffset, state.LogEndOffset));
         state.IndexedEnd = Math.Max(state.IndexedEnd, done.IndexedEnd);
+        if (done.LastBaseOffset is { } baseOffset) state.FlushedSnapshot = (baseOffset, done.Version);
+        if (done.Ticketed is var (ticket, bytes)) ticket.OnDurable(bytes);
     }
 
     private static void Add(FlushWork work, LogState state, int index)
     {
         var segment = state.Segments[index];
         work.Add(segment.Log);
-        if (segment.Aborted.Entries.Exists) work.Add(segment.Aborted.Entries.Path);
-        if (segment.BaseOffset > 0) work.Add(SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.ProducerSnapshot));
+        work.LastBaseOffset = segment.BaseOffset;
+        if (segment.BaseOffset > 0 && state.FlushedSnapshot != (segment.BaseOffset, state.Version))
+            work.Add(SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.ProducerSnapshot));
 
         // The active segment's indexes are made again after a crash, whatever the disk has.
         if (index == state.Segments.Count - 1) return;
+        if (segment.Aborted.Entries.Exists) work.Add(segment.Aborted.Entries.Path);
         work.Add(segment.Offsets.Entries.Path);
         work.Add(segment.Times.Entries.Path);
     }

@@ -1,5 +1,6 @@
 using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 
@@ -35,6 +36,7 @@ internal static class LogRoll
 
     public static void Roll(LogState state, long baseOffset, long nowMs)
     {
+        JournalTicket.Revoke(state);
         LogSegment active = state.Segments.Active;
         long newBase = Math.Max(baseOffset, state.LogEndOffset);
         if (active.SizeBytes == 0 && active.BaseOffset == newBase)

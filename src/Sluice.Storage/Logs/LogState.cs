@@ -4,6 +4,7 @@ using Sluice.Storage.Compaction;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Moves;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Remote;
@@ -61,6 +62,12 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     public SegmentInventory Inventory => field ??= new SegmentInventory(this);
 
     public ResumePoints ResumePoints => field ??= new ResumePoints(this);
+
+    /// <summary>Lets the active segment use the journal, or null. The writer changes it under the lock.</summary>
+    public JournalTicket? Ticket { get; set; }
+
+    /// <summary>The segment whose producer snapshot a flush has covered last, and the <see cref="Version"/> then.</summary>
+    public (long BaseOffset, long Version) FlushedSnapshot { get; set; }
 
     public List<PendingDeletion> PendingDeletions { get; } = [];
 

@@ -1,4 +1,6 @@
+using Sluice.Base;
 using Sluice.Storage.Damage;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
@@ -14,6 +16,7 @@ internal static class LogTruncation
     /// <summary>Removes all batches from the one with <paramref name="offset"/> on.</summary>
     public static void TruncateTo(LogState state, long offset, long nowMs)
     {
+        JournalTicket.Revoke(state);
         int last = Math.Max(0, state.Segments.FloorIndex(offset));
         LogSegment segment = state.Segments[last];
         LostFiles.SuspectIfShort(state, last);
@@ -70,6 +73,7 @@ internal static class LogTruncation
     /// <summary>Removes everything. The log begins again at <paramref name="offset"/>.</summary>
     public static void TruncateFully(LogState state, long offset, long nowMs)
     {
+        JournalTicket.Revoke(state);
         LostFiles.SuspectIfShort(state, state.Segments.Count - 1);
 
         // A new replica can now be in sync without a record, so no flush may follow. A power loss must not take it back to offset 0.
@@ -110,6 +114,7 @@ internal static class LogTruncation
     /// </summary>
     public static void SetEnd(LogState state, long offset)
     {
+        Check.That(state.Ticket is null);
         state.Version++;
         state.Observer?.OnOffsetsChanged();
         state.LogEndOffset = offset;

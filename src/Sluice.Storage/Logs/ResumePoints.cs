@@ -12,7 +12,7 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal sealed class ResumePoints(LogState state)
 {
-    private const int DefaultIntervalBytes = 8 << 20;
+    public const int DefaultIntervalBytes = 8 << 20;
 
     /// <summary>Each point writes all producers. With more than these, points are farther apart, so that they add few writes.</summary>
     private const long ProducersPerInterval = 10_000;

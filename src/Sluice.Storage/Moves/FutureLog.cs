@@ -1,6 +1,7 @@
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 
@@ -192,6 +193,7 @@ public sealed class FutureLog
     /// <summary>Writer: copies everything that is left, and makes the copy durable.</summary>
     private void CopyRest(byte[] buffer)
     {
+        JournalTicket.Revoke(_state);
         LogSegment active = _state.Segments.Active;
         active.MaxTimestamp(); // read from the disk now if need be, not under the lock
         using (_state.Lock.EnterScope()) active.End();

@@ -8,6 +8,8 @@ internal enum RecoveryAction
     Inspect, // read the fact that is still unread, and decide again
     Scan, // read all batches from this segment on, as if they were appended again
     Resume, // the same, but only after the resume point of the segment
+    Rewrite, // write the bytes of a journal entry to their segment
+    Warn,
     Reindex,
     Truncate, // remove all later segments
     Delete,

@@ -22,6 +22,22 @@ internal static class RecoveryRules
     // Where the batches of a log file end, compared with an offset. Bad bytes come before it (Torn) or later (Corrupt).
     public enum Tail { Unread, Short, Exact, Beyond, Torn, Corrupt }
 
+    // An entry of the journal. Corrupt: it is unreadable, and a later entry shows that it was flushed. Torn: none does.
+    public enum Copy { Intact, Torn, Corrupt }
+
+    // Where its bytes belong. NoTicket: no folder has the ticket that it names. AfterGap: the log file ends before them.
+    public enum Place { NoTicket, NoSegment, AfterGap, Reached }
+
+    /// <summary>For each entry of the directory's journal, before any log is opened. The other tables judge what stays missing.</summary>
+    public static readonly Row<(Copy Copy, Place Place)>[] JournalRules =
+    [
+        new(EntryTorn, Keep, f => f is (Copy.Torn, _)),
+        new(EntryCorrupt, Warn, f => f is (Copy.Corrupt, _)),
+        new(EntryRevoked, Keep, f => f is (Copy.Intact, Place.NoTicket)),
+        new(EntryAfterLoss, Keep, f => f is (Copy.Intact, Place.NoSegment or Place.AfterGap)),
+        new(EntryValid, Rewrite, f => f is (Copy.Intact, Place.Reached)),
+    ];
+
     // Shorter: than the inventory says, or missing. Orphaned: the log file is missing, and only indexes remember it.
     public enum LogFile { AsListed, Shorter, Orphaned }
     // What is known about the offsets of a segment. HalfDeleted: a crash may have interrupted retention there.
@@ -174,6 +190,8 @@ internal static class RecoveryRules
 /// <summary>The names of the rows of <see cref="RecoveryRules"/>, table by table. <c>docs/internals/storage.md</c> explains each.</summary>
 internal enum RecoveryCase
 {
+    EntryTorn, EntryCorrupt, EntryRevoked, EntryAfterLoss, EntryValid,
+
     SegmentDeleted, SegmentAsListed, ListedSegmentLost, ListedButNotFlushed, RetentionInterrupted, UnflushedSegmentGone, OrphanUnread,
     OrphanMerged, UnlistedSegmentLost,
     StartOfOnlyReplica, FlushedStartLost, UnflushedStartLost, StartWithoutPeers, StartTorn, TornWithoutPowerCut, StartMayBeDeleted,

@@ -1,4 +1,5 @@
 using Sluice.Storage.Epochs;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
@@ -53,6 +54,7 @@ public sealed class RemoteLogAuxState
     public void Apply(long nowMs)
     {
         if (Offset <= _state.LogEndOffset) return;
+        JournalTicket.Revoke(_state);
         LogClose.FlushFolder(_state); // no flush follows if the leader has no newer records
         ProducerSnapshots.WriteDurably(_state, Offset, _snapshot);
         _file.Write(_state.Directory.Disk, _state.Path);

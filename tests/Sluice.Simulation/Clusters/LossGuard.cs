@@ -9,6 +9,8 @@ internal sealed class LossGuard(ClusterWorld world, LossRule rule)
 
     public bool AllowsDamage => rule == LossRule.AnythingOnOne;
 
+    public bool MayAllLosePower => rule == LossRule.Unflushed;
+
     /// <summary>False if the records that this broker has may not be on the disk of any other one.</summary>
     public bool MayEnd(SteppedMember one)
     {

@@ -3,6 +3,8 @@ using Sluice.Replication.Raft;
 using Sluice.Simulation.Faults;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
+using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Journal;
 
 namespace Sluice.Simulation.Clusters;
 
@@ -77,8 +79,15 @@ internal sealed class ProcessFaults(ClusterWorld world, Prng random, LossGuard g
     {
         world.Trace.Add($"{one.Id} loses power");
         world.Tally.Count(FaultKind.PowerCut);
+        if (HasJournal(one)) world.Tally.Count(Counter.PowerCutsWithJournal);
         _cluster.Links.Lose(() => one.Crash(PowerCuts.Draw(random, $"power-{_powerCuts++}")));
         if (random.NextInt(4) == 0) links.Isolate(one);
+    }
+
+    private static bool HasJournal(SteppedMember one)
+    {
+        MemoryDisk image = one.Disk.CrashImage(CrashPolicies.LoseUnsynced); // it has none of the disk's faults
+        return one.LogDirs.Any(path => image.DirectoryExists(path) && JournalFile.List(image, path).Length > 0);
     }
 
     public void Restart(SteppedMember one)
@@ -113,7 +122,9 @@ internal sealed class ProcessFaults(ClusterWorld world, Prng random, LossGuard g
     /// <summary>While all replicas are in sync, one broker may lose records at the same moment. It must not win the election.</summary>
     private void EndAll(SteppedMember one)
     {
-        if (random.NextInt(4) > 0) return;
+        int draw = random.NextInt(4);
+        if (draw == 1 && guard.MayAllLosePower) CutPowerOfAll();
+        if (draw > 0) return;
         bool losesPower = one is { IsBroker: true, Process: not null } && random.NextInt(2) == 0 && guard.TryLosePower(one);
         if (losesPower) CutPower(one);
         foreach (SteppedMember each in _cluster.Members.Where(static each => each.Process is not null))
@@ -121,6 +132,12 @@ internal sealed class ProcessFaults(ClusterWorld world, Prng random, LossGuard g
             if (losesPower) Kill(each);
             else End(each);
         }
+    }
+
+    private void CutPowerOfAll()
+    {
+        world.Tally.Count(Counter.PowerCutsOfAll);
+        foreach (SteppedMember each in _cluster.Members.Where(static each => each.Process is not null)) CutPower(each);
     }
 
     public void Stop(SteppedMember one)

@@ -75,6 +75,8 @@ internal enum Counter
     IsrChanges,
     OutrunFollowers,
     InstalledSnapshots,
+    PowerCutsWithJournal,
+    PowerCutsOfAll,
     FoundDamage,
     CleanScrubs,
     StoreWrites,

@@ -83,6 +83,7 @@ internal sealed partial class DumpLogTool(ToolArguments arguments, Output termin
         int maxBytes = arguments.Number<int>("max-bytes") ?? int.MaxValue;
         output.Write($"{DescribeStart(path)}\n");
         using var file = new SegmentFile(path);
+        if (JournalNotice.For(path) is { } notice) terminal.Error.WriteLine(notice);
         if (maxBytes < 0) throw new CommandFailedException($"--max-bytes must not be negative, but is {maxBytes}.");
         var dump = new SegmentDump(file, output, _findings.Add(FindingKind.OffsetGap, path))
         {

@@ -1,8 +1,10 @@
+using System.Runtime.InteropServices;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Health;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas.Background;
@@ -11,20 +13,28 @@ namespace Sluice.Server.Replicas.Background;
 /// Flushes the logs of one directory on its own lanes, because a flush (fsync) may take long. If more flushes of a partition are requested
 /// while it is being flushed, a single further one serves them all. A partition always uses the same lane, so it is never flushed twice at
 /// the same time. There are several lanes because a file system can write simultaneous flushes together.
+/// <para>With <c>sluice.log.flush.before.ack</c>, a log that has only a few new bytes goes to the <see cref="SharedFlusher"/>.</para>
 /// </summary>
 internal sealed class LogFlusher
 {
     private const int LaneCount = 4;
 
     private readonly FlushLane[] _lanes = new FlushLane[LaneCount];
+    private readonly LogDirectory _directory;
+    private readonly SharedFlusher? _shared;
 
     /// <param name="scheduler">Creates the lanes.</param>
     /// <param name="io">Shows a flush that hangs.</param>
     /// <param name="directory">The log directory.</param>
+    /// <param name="sharesFlushes">True if the directory gets a journal.</param>
     /// <param name="onMoved">Requests the flush of a partition that was moved to another directory after it was requested here.</param>
     /// <param name="fault">Called if a lane fails.</param>
-    public LogFlusher(IScheduler scheduler, IoWatch io, LogDirectory directory, Action<Partition> onMoved, Action<Lane, Exception> fault)
+    public LogFlusher(
+        IScheduler scheduler, IoWatch io, LogDirectory directory, bool sharesFlushes, Action<Partition> onMoved,
+        Action<Lane, Exception> fault)
     {
+        _directory = directory;
+        if (sharesFlushes) _shared = new SharedFlusher(scheduler, io, directory, FlushAlone, fault);
         for (int i = 0; i < LaneCount; i++)
         {
             var settings = new LaneSettings($"flusher-{directory.Path}-{i}", MailboxCapacity: 65_536);
@@ -36,23 +46,74 @@ internal sealed class LogFlusher
     /// <summary>Requests a flush of everything the partition has appended so far. Can be called from any lane.</summary>
     public void RequestFlush(Partition partition)
     {
-        if (partition.TryRequestFlush()) LaneOf(partition).Post(partition);
+        if (!partition.TryRequestFlush()) return;
+        if (CanShare(partition)) _shared!.Add([partition]);
+        else FlushAlone(partition);
+    }
+
+    /// <summary>The same for those of the partitions that are in this directory, so that they share a flush. Reorders the list.</summary>
+    public void RequestFlushes(List<Partition> partitions)
+    {
+        if (_directory.IsOffline) return;
+        Span<Partition> all = CollectionsMarshal.AsSpan(partitions);
+        int sharing = 0;
+        for (int i = 0; i < all.Length; i++)
+        {
+            if (all[i].Directory != _directory || !all[i].TryRequestFlush()) continue;
+            if (!CanShare(all[i]))
+            {
+                FlushAlone(all[i]);
+                continue;
+            }
+            (all[sharing], all[i]) = (all[i], all[sharing]);
+            sharing++;
+        }
+        _shared?.Add(all[..sharing]);
     }
 
     /// <summary>Runs <paramref name="action"/> on a lane when the partition's current flush, if there is one, has ended.</summary>
     public void RunAfterFlush(Partition partition, Action action) => LaneOf(partition).Lane.Post(_ => action());
 
-    /// <summary>The lanes, for whoever must wait until the current flushes have ended.</summary>
-    public IEnumerable<Lane> Lanes => _lanes.Select(static flushes => flushes.Lane);
+    /// <summary>Calls <paramref name="onDrained"/> on some lane when the flushes that were requested so far have ended.</summary>
+    /// <param name="flushers">Those of all directories.</param>
+    /// <param name="closesJournals">True if the journals must be retired too, because the logs will be closed.</param>
+    /// <param name="onDrained">The callback.</param>
+    public static void Drain(IEnumerable<LogFlusher> flushers, bool closesJournals, Action onDrained)
+    {
+        List<Lane> first = [], second = []; // the first lanes pass work to the second
+        foreach (LogFlusher flusher in flushers)
+        {
+            second.AddRange(flusher._lanes.Select(static flushes => flushes.Lane));
+            if (flusher._shared is not { } shared) continue;
+            first.Add(shared.Lane);
+            if (!closesJournals) continue;
+            shared.Close();
+            second.Add(shared.RetiringLane);
+        }
+        if (first.Count == 0) second.Drain(onDrained);
+        else first.Drain(() => second.Drain(onDrained));
+    }
 
     /// <summary>How long the flushes took, for each lane.</summary>
-    public IEnumerable<Histogram> Times => _lanes.Select(static flushes => flushes.Times);
+    public IEnumerable<Histogram> Times => _lanes.Select(static flushes => flushes.Times).Concat(_shared is null ? [] : [_shared.Times]);
 
     /// <summary>Stops the lanes when they have finished their current work.</summary>
     public void Stop(IScheduler scheduler)
     {
         foreach (FlushLane lane in _lanes) scheduler.Stop(lane.Lane);
+        if (_shared is null) return;
+        scheduler.Stop(_shared.Lane);
+        scheduler.Stop(_shared.RetiringLane);
     }
+
+    private bool CanShare(Partition partition)
+    {
+        if (_shared is null || partition.Log is not { } log) return false;
+        using var held = log.Lock.EnterScope();
+        return LogTail.Of(log.State) is not null;
+    }
+
+    private void FlushAlone(Partition partition) => LaneOf(partition).Post(partition);
 
     private FlushLane LaneOf(Partition partition) => _lanes[(partition.TopicId.Low + (uint)partition.Name.Partition) % LaneCount];
 

@@ -37,6 +37,9 @@ internal sealed record FollowerServices
     /// <summary>Requests a flush of everything the partition has appended so far.</summary>
     public required Action<Partition> RequestFlush { get; init; }
 
+    /// <summary>The same for partitions that should share a flush.</summary>
+    public required Action<List<Partition>> RequestFlushes { get; init; }
+
     /// <summary>Writes all checkpoint files, and then calls back, on any lane.</summary>
     public required Action<Action> WriteCheckpoints { get; init; }
 

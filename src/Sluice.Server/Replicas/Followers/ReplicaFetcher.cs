@@ -29,6 +29,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
     private readonly Dictionary<(Uuid TopicId, int Partition), FollowedPartition> _partitions = [];
     private readonly FollowerSession _session = new(services.Settings.Replication);
     private readonly ReplicationSettings _settings = services.Settings.Replication;
+    private readonly FlushRequests _flushes = new(services.RequestFlushes);
     private readonly FetchFailures _failures = new(services.Log, leaderId);
 
     // A paced fetch is slow on purpose, which must not make its leader count as sick.
@@ -369,7 +370,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
             var flush = new FollowerFlush(lane, () => FetchWhenFlushed(followed)) { EndOffset = log.LogEndOffset, Leader = null };
             if (partition.TryWaitForFlush(flush, followed.LeaderEpoch))
             {
-                services.RequestFlush(partition);
+                _flushes.AddAndSubmitSoon(partition, lane);
                 return;
             }
             error = flush.Error;

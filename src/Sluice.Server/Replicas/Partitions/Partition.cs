@@ -309,7 +309,13 @@ internal sealed partial class Partition
     {
         using var held = _lock.EnterScope();
         _log!.CompleteFlush(done);
-        if (_isRetired) return false;
+        return OnFlushed(now, wake);
+    }
+
+    /// <summary>Under the lock: the recovery point may have moved. Returns true if the inventory should list more segments now.</summary>
+    public bool OnFlushed(Instant now, WakeList wake)
+    {
+        if (_isRetired || _log is null) return false;
         if (_leader is { } leader) OnLogChanged(_log, leader, now, wake);
         else _waiters.OnProgress(_log, ErrorCode.None, wake); // a follower that waits for its own flush
         return _log.HasUnlistedSegments;
@@ -328,14 +334,20 @@ internal sealed partial class Partition
     /// <summary>Returns true for the first request since the last flush began. Only that one must be queued.</summary>
     public bool TryRequestFlush() => Interlocked.Exchange(ref _isFlushRequested, 1) == 0;
 
+    /// <summary>Records that are appended from now on need another request.</summary>
+    public void OnFlushBegun(Instant now)
+    {
+        FlushedAt = now;
+        Volatile.Write(ref _isFlushRequested, 0);
+    }
+
     /// <summary>
     /// Returns the work that flushes everything appended so far. The caller, who flushes logs in <paramref name="directory"/>, runs it
     /// without the lock. Returns null if there is nothing to flush, or if the log is in another directory.
     /// </summary>
     public FlushWork? BeginFlush(LogDirectory directory, Instant now)
     {
-        FlushedAt = now;
-        Volatile.Write(ref _isFlushRequested, 0);
+        OnFlushBegun(now);
         using var held = _lock.EnterScope();
         bool isHere = _log?.Directory == directory && !directory.IsOffline;
         return isHere && !_isRetired ? _log!.BeginFlush(_log.LogEndOffset) : null;

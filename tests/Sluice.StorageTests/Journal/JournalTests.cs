@@ -1,0 +1,318 @@
+using Sluice.Base;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Journal;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Moves;
+using Sluice.Storage.Recovery;
+using Sluice.Storage.Segments;
+using Sluice.Tests.Storage.Logs;
+using Xunit;
+
+namespace Sluice.Tests.Storage.Journal;
+
+/// <summary>Each test begins with a log whose record a is flushed in its segment, and b and c only in the journal.</summary>
+public sealed class JournalTests : IDisposable
+{
+    private const long Now = LogFixture.Now;
+    private static readonly int BatchBytes = new Batch().Bytes().Length;
+
+    private readonly LogFixture _fixture = new();
+    private readonly FlushJournal _journal;
+
+    public JournalTests()
+    {
+        Disk.SyncAll();
+        _journal = _fixture.Directory.StartJournal();
+        FlushAlone(_fixture, 'a');
+        Share('b');
+        Share('c');
+    }
+
+    private MemoryDisk Disk => _fixture.Memory;
+
+    private PartitionLog Log => _fixture.Log;
+
+    private string JournalPath => JournalFile.List(Disk, _fixture.Root).Single();
+
+    public void Dispose() => _fixture.Dispose();
+
+    [Fact]
+    public void Only_the_journal_brings_the_records_back_after_a_power_cut()
+    {
+        using var withoutReplay = new LogFixture(disk: CutPower());
+        withoutReplay.Recover();
+
+        Assert.Equal(3, Log.RecoveryPoint);
+        Assert.Equal("a", Read(withoutReplay));
+        Assert.Equal("abc", Start(CutPower()));
+        Assert.Equal("abc", Start(Disk.CrashImage(CrashPolicies.ZeroContents)));
+    }
+
+    [Fact]
+    public void Truncated_records_do_not_come_back_and_those_before_them_stay()
+    {
+        Log.TruncateTo(2, Now);
+        Assert.Equal("ab", Start(CutPower()));
+
+        FlushAlone(_fixture, 'x');
+        Share('y');
+        Assert.Equal("abxy", Start(CutPower()));
+    }
+
+    [Fact]
+    public void A_flush_that_a_truncation_overtakes_neither_counts_nor_is_replayed()
+    {
+        LogTail tail = Admit('d');
+        _journal.Commit([tail]);
+        Log.TruncateTo(1, Now);
+        tail.Complete(Log.State);
+
+        Assert.Equal(1, Log.RecoveryPoint);
+        Assert.Equal("a", Start(CutPower()));
+    }
+
+    /// <summary>Compaction, repairs and retention change only rolled segments.</summary>
+    [Theory]
+    [InlineData("roll", "abcd")]
+    [InlineData("close", "abcd")]
+    [InlineData("keep", "")]
+    [InlineData("move", "")]
+    [InlineData("restart", "")]
+    public void No_entry_counts_after_any_other_change_than_an_append(string change, string left)
+    {
+        using var target = new LogFixture(disk: Disk, root: "/other");
+        Append(_fixture, 'd');
+        if (change == "roll") Log.Roll(Now);
+        if (change == "close") Log.Close(clean: true);
+        if (change == "keep") Log.RenameTo($"{_fixture.Path}.{new string('1', 32)}-delete");
+        if (change == "move") Assert.Equal(MoveStep.Done, Log.BeginMove(target.Directory).TryReplace(new byte[4096]));
+        if (change == "restart") Log.TruncateFullyAndStartAt(10, Now);
+
+        Assert.Null(Log.State.Ticket);
+        Assert.Equal(left, Start(CutPower(), out JournalReplay replay));
+        Assert.Equal(0, replay.ReplayedBytes);
+        Log.Dispose();
+    }
+
+    [Fact]
+    public void A_new_log_with_the_same_name_and_topic_id_gets_no_records_of_the_deleted_one()
+    {
+        Log.RenameForDeletion(delayMs: 0);
+        Log.Dispose();
+        _fixture.Open();
+        FlushAlone(_fixture, 'x');
+
+        Assert.Equal("x", Start(CutPower()));
+    }
+
+    [Fact]
+    public void No_entry_counts_after_a_broker_that_knows_no_journal_has_opened_the_log()
+    {
+        MemoryDisk disk = CutPower();
+        using (var other = new LogFixture(disk: disk))
+        {
+            other.Recover();
+            FlushAlone(other, 'x');
+        }
+
+        Assert.Equal("ax", Start(disk.CrashImage(CrashPolicies.LoseUnsynced)));
+    }
+
+    [Theory]
+    [InlineData("epoch")]
+    [InlineData("segment")]
+    [InlineData("large")]
+    public void A_log_flushes_alone_if_it_has_more_than_a_few_new_bytes(string news)
+    {
+        if (news == "segment") Log.Roll(Now);
+        var batch = new Batch { ValueSize = news == "large" ? JournalEntry.MaxLength : 1 };
+        Log.Append([batch.Append()], leaderEpoch: news == "epoch" ? 1 : 0, AppendOrigin.Client, Now);
+        Assert.Null(LogTail.Of(Log.State));
+
+        Flush(Log);
+        Assert.NotNull(LogTail.Of(Log.State));
+    }
+
+    [Fact]
+    public void A_flush_in_a_later_segment_takes_its_snapshot_only_once()
+    {
+        Log.Roll(Now);
+        List<string> flushed = [];
+        Disk.Faults = new Watcher(operation => flushed.AddRange(operation.Kind == DiskOperationKind.Flush ? [operation.Path] : []));
+        FlushAlone(_fixture, 'd');
+        Assert.Contains(SegmentFiles.Path(_fixture.Path, 3, SegmentFiles.ProducerSnapshot), flushed);
+
+        flushed.Clear();
+        FlushAlone(_fixture, 'e');
+        Assert.Equal([SegmentFiles.Path(_fixture.Path, 3, SegmentFiles.Log)], flushed);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100)]
+    public void A_power_cut_at_any_step_of_a_retirement_a_roll_or_a_replay_loses_nothing(int minFoldersToFlushAll)
+    {
+        Disk.MinFoldersToFlushAll = minFoldersToFlushAll;
+        JournalFile first = _journal.Seal();
+        Share('d');
+        MemoryDisk crashed = CutPower();
+
+        List<MemoryDisk> images = [.. CutPowerAtEachStep(crashed, () => Start(crashed)), .. CutPowerAtEachStep(Disk, first.Retire)];
+        Assert.True(first.IsRetired);
+        Assert.All(images, static image => Assert.Equal("abcd", Start(image)));
+
+        Share('e');
+        Assert.All(CutPowerAtEachStep(Disk, () => Log.Roll(Now)), static image => Assert.Equal("abcde", Start(image)));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100)]
+    public void The_journal_outlives_a_failed_flush_of_a_segment_and_the_next_start_writes_the_bytes_again(int minFoldersToFlushAll)
+    {
+        Disk.MinFoldersToFlushAll = minFoldersToFlushAll;
+        Append(_fixture, 'd');
+        Disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 1, new DiskFault(DiskFailure.Io), SegmentFiles.Log);
+        Log.BeginFlush(Log.LogEndOffset)!.Run(); // Its lane has not reported the failure yet.
+
+        _journal.Seal().Retire();
+        Assert.True(_fixture.Directory.IsOffline);
+        Assert.Throws<DiskException>(() => JournalTicket.Revoke(Log.State));
+
+        Disk.Kill();
+        Start(Disk);
+        Assert.Equal("abc", Start(CutPower()));
+    }
+
+    [Fact]
+    public void Without_room_for_the_journal_the_segments_are_flushed()
+    {
+        Disk.Faults = new NthOperationFault(DiskOperationKind.Write, 1, new DiskFault(DiskFailure.Full, DoneBytes: 40), JournalPath);
+        Share('d');
+
+        Assert.True(_journal.IsFull);
+        Assert.Equal("abcd", Start(CutPower()));
+    }
+
+    [Fact]
+    public void The_journal_takes_no_more_than_its_limit()
+    {
+        Disk.ResumeIntervalBytes = 1_000;
+        LogTail tail = Admit('d');
+        int admitted = 3 + Enumerable.Range(0, 1_000).Count(_ => _journal.TryAdmit(tail));
+
+        Assert.InRange(admitted * (JournalEntry.HeaderSize + BatchBytes), 8_000, 8_200);
+    }
+
+    [Fact]
+    public void A_torn_last_entry_is_ignored_without_a_warning()
+    {
+        for (int missing = 1; missing <= JournalEntry.HeaderSize + BatchBytes; missing += 7)
+        {
+            MemoryDisk disk = CutPower();
+            using (IDiskFile file = disk.Open(JournalPath, DiskOpenMode.ReadWrite)) file.Truncate(file.Length - missing);
+
+            Assert.Equal("ab", Start(disk, out JournalReplay replay));
+            Assert.Empty(replay.CorruptFiles);
+        }
+    }
+
+    [Fact]
+    public void A_corrupt_entry_is_reported_and_costs_only_the_entries_that_need_it()
+    {
+        for (int position = 0; position < JournalEntry.HeaderSize + BatchBytes; position += 3)
+        {
+            (MemoryDisk cut, MemoryDisk killed) = (CutPower(), Disk.CrashImage(CrashPolicies.KeepAll));
+            cut.FlipBit(JournalPath, position, bit: 7);
+            killed.FlipBit(JournalPath, position, bit: 0);
+
+            Assert.Equal(("a", 0), (Start(cut, out JournalReplay replay), replay.ReplayedBytes));
+            Assert.Equal([JournalPath], replay.CorruptFiles);
+            Assert.Equal(("abc", BatchBytes), (Start(killed, out replay), replay.ReplayedBytes));
+        }
+    }
+
+    [Fact]
+    public void A_journal_that_is_longer_than_the_buffers_is_written_and_replayed_whole()
+    {
+        List<LogTail> tails = [];
+        for (int i = 0; i < 12; i++)
+        {
+            _fixture.AppendOk(new Batch { ValueSize = 100_000 + i });
+            tails.Add(Admit('d'));
+            tails[^1].Complete(Log.State);
+        }
+        _journal.Commit([.. tails]);
+
+        using var started = new LogFixture(disk: CutPower());
+        new JournalReplay(started.Directory).Run();
+        Assert.True(_fixture.File(0, SegmentFiles.Log).SequenceEqual(started.File(0, SegmentFiles.Log)));
+    }
+
+    private static List<MemoryDisk> CutPowerAtEachStep(MemoryDisk disk, Action work)
+    {
+        List<MemoryDisk> images = [];
+        ICrashPolicy[] policies = [CrashPolicies.LoseUnsynced, CrashPolicies.LoseContents, CrashPolicies.Random(new Prng(1, "cuts"))];
+        disk.Faults = new Watcher(_ => images.AddRange(policies.Select(disk.CrashImage)));
+        work();
+        disk.Faults = null;
+        return [.. images, .. policies.Select(disk.CrashImage)];
+    }
+
+    private static string Start(MemoryDisk disk) => Start(disk, out _);
+
+    private static string Start(MemoryDisk disk, out JournalReplay replay)
+    {
+        using var started = new LogFixture(disk: disk);
+        replay = new JournalReplay(started.Directory);
+        replay.Run();
+        Assert.Empty(JournalFile.List(disk, started.Root));
+        started.Recover();
+        return Read(started);
+    }
+
+    /// <summary>A batch ends with its value and the number of its headers.</summary>
+    private static string Read(LogFixture log) => string.Concat(log.ReadAll().Chunk(BatchBytes).Select(static batch => (char)batch[^2]));
+
+    private static void Append(LogFixture log, char value) => log.AppendOk(new Batch { Fill = (byte)value });
+
+    private static void FlushAlone(LogFixture log, char value)
+    {
+        Append(log, value);
+        Flush(log.Log);
+    }
+
+    private static void Flush(PartitionLog log)
+    {
+        FlushWork work = log.BeginFlush(log.LogEndOffset)!;
+        work.Run();
+        log.CompleteFlush(work);
+    }
+
+    private MemoryDisk CutPower() => Disk.CrashImage(CrashPolicies.LoseUnsynced);
+
+    private LogTail Admit(char value)
+    {
+        Append(_fixture, value);
+        LogTail tail = LogTail.Of(Log.State)!.Value;
+        Assert.True(_journal.TryAdmit(tail));
+        return tail;
+    }
+
+    private void Share(char value)
+    {
+        LogTail tail = Admit(value);
+        _journal.Commit([tail]);
+        tail.Complete(Log.State);
+    }
+
+    private sealed class Watcher(Action<DiskOperation> onOperation) : IDiskFaults
+    {
+        public DiskFault Before(in DiskOperation operation)
+        {
+            onOperation(operation);
+            return default;
+        }
+    }
+}
