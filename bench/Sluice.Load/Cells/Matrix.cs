@@ -36,6 +36,7 @@ internal static class Matrix
         new FirstReadCell("first-read-cached", IsCold: false) { AlsoUnit = "CPU-s/GiB of the second read" },
         .. MirrorCell.All,
         .. TieredCell.All,
+        .. RelayCell.All,
         new ScrubCell("scrub-weekly", MiBPerSecond: 4) { AlsoUnit = "ms p99 without it" },
         new ScrubCell("scrub-fastest", MiBPerSecond: 32) { AlsoUnit = "ms p99 without it" },
         new StormCell("storm", 5_000, 32) { Counted = "conn" },

@@ -10,6 +10,9 @@ namespace Sluice.Load.Servers;
 /// </summary>
 internal sealed class Server : IDisposable
 {
+    /// <summary>In a setting, this stands for the id of each node.</summary>
+    public const string NodeId = "{id}";
+
     /// <summary>Formats the nodes without starting them. The floor and a server that is already running always have one node.</summary>
     public Server(ServerSource source, string parentDirectory, IReadOnlyList<string> settings, int nodes = 1)
     {
@@ -103,6 +106,10 @@ internal sealed class Server : IDisposable
         string voters = string.Join(',', Nodes.Select(node => $"{node.Id}@{controllers[node.Id - 1]}:{NewId()}"));
         string[] options = IsCluster ? ["-t", NewId(), "--initial-controllers", voters] : ["-t", NewId(), "--standalone"];
         bool isSecure = settings.Any(setting => setting.StartsWith(SecureListener.ProtocolMap, StringComparison.Ordinal));
-        foreach (Node node in Nodes) node.Format([.. ServerProperties.Of(node, controllers, isSecure), .. settings], options);
+        foreach (Node node in Nodes)
+        {
+            IEnumerable<string> own = settings.Select(setting => setting.Replace(NodeId, $"{node.Id}", StringComparison.Ordinal));
+            node.Format([.. ServerProperties.Of(node, controllers, isSecure), .. own], options);
+        }
     }
 }

@@ -29,6 +29,7 @@ request Fetch key 1 v4-18 flexible v12+
     Partitions  []int32
   RackId               string        v11+
   RefusesRedirect      bool          v12+ tag10230  # only Sluice: the sender does not follow a PreferredReadReplica
+  ReadsStore           bool          v13+ tag10240  # only Sluice: a follower offers to read the records from the object store
 
 response Fetch key 1 v4-18 flexible v12+
   ThrottleTimeMs  int32
@@ -57,6 +58,13 @@ response Fetch key 1 v4-18 flexible v12+
         FirstOffset  int64
       PreferredReadReplica  int32         v11+ =-1
       Records               records?
+      StoredRanges          []StoredRange?  v13+ tag10240 =null  # only Sluice, for ReadsStore: where the records are
+        CreatedMs  int64
+        BrokerId   int32
+        Number     int32
+        Position   int32
+        Length     int32
+        Checksum   int32
   NodeEndpoints   []NodeEndpoint  v16+ tag0
     NodeId  int32
     Host    string

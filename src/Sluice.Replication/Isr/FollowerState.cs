@@ -11,7 +11,9 @@ public sealed class FollowerState(int id)
     /// <summary>Stands for an offset that is not known before the first fetch in a leader epoch.</summary>
     public const long UnknownOffset = -1;
 
-    private long _leaderEndAtLastFetch = UnknownOffset;
+    // Where the leader's log ended at an earlier fetch, usually the last one, and when that was.
+    private long _goalOffset = UnknownOffset;
+    private Instant _goalAt;
 
     /// <summary>The node id of the follower.</summary>
     public int Id { get; } = id;
@@ -42,7 +44,7 @@ public sealed class FollowerState(int id)
     {
         LogEndOffset = UnknownOffset;
         LogStartOffset = UnknownOffset;
-        _leaderEndAtLastFetch = UnknownOffset;
+        _goalOffset = UnknownOffset;
         LastFetch = default;
         LastCaughtUp = inSync ? now : null;
         BrokerEpoch = -1;
@@ -58,7 +60,7 @@ public sealed class FollowerState(int id)
         IsEligible = false;
         LastCaughtUp = null;
         Repeats = null;
-        _leaderEndAtLastFetch = UnknownOffset;
+        _goalOffset = UnknownOffset;
     }
 
     /// <summary>Called for each fetch. <paramref name="leaderEnd"/> is the end of the leader's log.</summary>
@@ -68,14 +70,16 @@ public sealed class FollowerState(int id)
         {
             LastCaughtUp = now;
         }
-        else if (_leaderEndAtLastFetch != UnknownOffset && fetch.FetchOffset >= _leaderEndAtLastFetch && !(LastCaughtUp > LastFetch))
+        else if (_goalOffset != UnknownOffset && fetch.FetchOffset >= _goalOffset && !(LastCaughtUp > _goalAt))
         {
-            LastCaughtUp = LastFetch;
+            LastCaughtUp = _goalAt;
         }
 
         LogEndOffset = fetch.FetchOffset;
         LogStartOffset = fetch.LogStartOffset;
-        _leaderEndAtLastFetch = leaderEnd;
+
+        // Under steady load, a delayed follower needs several fetches to reach a goal. If each set a new one, it would never reach any.
+        if (!fetch.IsDelayed || fetch.FetchOffset >= _goalOffset) (_goalOffset, _goalAt) = (leaderEnd, now);
         LastFetch = now;
         BrokerEpoch = fetch.BrokerEpoch;
         IsEligible = fetch.IsEligible;

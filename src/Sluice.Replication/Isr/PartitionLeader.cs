@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Replication.Relay;
 
 namespace Sluice.Replication.Isr;
 
@@ -69,6 +70,9 @@ public sealed partial class PartitionLeader
     /// <summary>The in-sync replicas.</summary>
     public InSyncReplicas InSync { get; } = new();
 
+    /// <summary>Where records of this leader epoch are in the object store, or null if no follower reads them there.</summary>
+    internal RelayTrack? Relay { get; set; }
+
     /// <summary>The number of in-sync replicas that are necessary to commit records (KIP-966).</summary>
     public int EffectiveMinIsr => Math.Min(MinInSyncReplicas, _assignment.MaxRequiredInSync);
 
@@ -86,6 +90,7 @@ public sealed partial class PartitionLeader
     public bool Update(PartitionAssignment assignment, Instant now)
     {
         if (assignment.PartitionEpoch <= _assignment.PartitionEpoch || assignment.LeaderEpoch < _assignment.LeaderEpoch) return false;
+        if (assignment.LeaderEpoch != LeaderEpoch) Relay = null;
         Adopt(assignment, assignment.LeaderEpoch != _assignment.LeaderEpoch, now);
         return true;
     }

@@ -12,4 +12,7 @@ public readonly record struct ReplicaFetch(int ReplicaId, long BrokerEpoch, long
 {
     /// <summary>The place of the partition in the follower's session, or null if it has none.</summary>
     public IRepeatedFetch? Repeats { get; init; }
+
+    /// <summary>True if the response may lack the newest records, because they wait for their upload to the object store.</summary>
+    internal bool IsDelayed { get; init; }
 }

@@ -66,6 +66,7 @@ internal sealed class FetchHandler(PublishedView published, FetchSessionCache se
         {
             IsDeniedFollower = isDenied,
             IsRepair = isRepair,
+            ReadsStore = request.ReadsStore && replicaId >= 0,
             ReplicaEpoch = request.ReplicaState.ReplicaEpoch,
             AllowsFollowers = replicaId < 0 && context.ApiVersion >= FirstVersionForFollowers,
         };

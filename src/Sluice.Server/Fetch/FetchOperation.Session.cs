@@ -98,14 +98,14 @@ internal sealed partial class FetchOperation
             {
                 target.IsIncluded = true;
                 if (target.Entry is not { } entry) continue;
-                bool hasChanged = target.Records is not null || target.Error != ErrorCode.None
+                bool hasChanged = target.HasRecords || target.Error != ErrorCode.None
                     || target.NearerReplica >= 0 || target.Diverging.Epoch >= 0
                     || entry.SentHighWatermark != target.HighWatermark || entry.SentLogStartOffset != target.LogStartOffset;
                 target.IsIncluded = hasChanged || !IsIncremental;
                 if (!isNewest) continue;
                 entry.SentHighWatermark = target.Error == ErrorCode.None ? target.HighWatermark : -1;
                 entry.SentLogStartOffset = target.LogStartOffset;
-                if (target.Records is not null) session.MoveToEnd(entry);
+                if (target.HasRecords) session.MoveToEnd(entry);
                 if (target.IsIdle && target.Error == ErrorCode.None) entry.IsActive = false;
             }
             session.DropIdle();

@@ -1,13 +1,18 @@
+using Sluice.Replication.Relay;
+
 namespace Sluice.Server.Fetch;
 
 /// <content>Counts the records against the quota of a client, or against the throttle of a follower.</content>
 internal sealed partial class FetchOperation
 {
-    private void CountForReplicationThrottle()
+    private void CountReplicatedBytes()
     {
         foreach (ref readonly FetchPartition target in Targets)
         {
-            if (target.Records is { } records) target.Partition!.LeaderThrottle?.Add(records.Length);
+            if (!target.HasRecords) continue;
+            int bytes = target.Records?.Length ?? target.StoredBytes;
+            target.Partition!.LeaderThrottle?.Add(bytes);
+            if (target.Route != RelayRoute.None) target.Partition.Services.Relay!.Counters.Add(target.Route, bytes);
         }
     }
 

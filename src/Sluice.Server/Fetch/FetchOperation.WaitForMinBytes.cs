@@ -30,11 +30,11 @@ internal sealed partial class FetchOperation
         ReadAndRespond(mayWait, hasWaited: true);
     }
 
-    /// <summary>The request's time is over.</summary>
+    /// <summary>The request's time is over, or a pause.</summary>
     public override void Fire(Lane lane)
     {
         StopWaiting();
-        ReadAndRespond(mayWait: false, hasWaited: true);
+        ReadAndRespond(mayWait: EndUploadPause(lane.Now), hasWaited: true);
     }
 
     private void RespondOrWait(bool mayWait)
@@ -48,13 +48,14 @@ internal sealed partial class FetchOperation
                 ReadCold();
                 return;
             }
+            if (Parameters.ReadsStore && TryBeginCatchingUp()) continue;
             ForgetLoads();
             if (!Parameters.IsConsumer && !_isReported) ReportFollower();
             if (read.NeedsStore && TryWaitForStore(read)) return;
             if (read.IsBlocked && TryPause(read)) return;
             if (!mayWait || !IsTooLittle(read) || !pool.MayWait(WaitingPartitions)) break;
             foreach (ref FetchPartition target in Targets) target.ReleaseRecords();
-            if (TryWait(Parameters.MinBytes - read.Bytes))
+            if ((Parameters.ReadsStore && TryAwaitUpload()) || TryWait(Parameters.MinBytes - read.Bytes))
             {
                 Context.ReleaseFrame(); // a large request would hold memory for minutes; its content is in Targets
                 return;
@@ -64,7 +65,7 @@ internal sealed partial class FetchOperation
         }
         Context.Loop.Lane.Disarm(this);
         if (read.NeedsStore || read.IsBlocked) FailStalled(read);
-        if (!Parameters.IsConsumer) CountForReplicationThrottle();
+        if (!Parameters.IsConsumer) CountReplicatedBytes();
         if (IsThrottled()) LeaveOutRecords();
         else ChooseIncluded();
         Respond();

@@ -174,6 +174,7 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
                 Parameters.ReplicaId, Parameters.ReplicaEpoch, target.FetchOffset, target.FollowerStart, isActive && !standsBack)
             {
                 Repeats = Session is null ? null : target.Entry,
+                IsDelayed = Parameters.ReadsStore,
             };
             ErrorCode error = isOfEarlierRun
                 ? ErrorCode.NotLeaderOrFollower
@@ -222,6 +223,7 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
         Count = 0;
         _pauseCount = 0;
         _isReported = false;
+        (_awaitsUpload, IsCatchingUp) = (false, false);
         Context = null!;
         Session = null;
         HasIdlePartitions = false;

@@ -39,6 +39,9 @@ internal readonly record struct FetchParameters(int MaxWaitMs, int MinBytes, int
     /// </summary>
     public bool FollowersServe { get; init; }
 
+    /// <summary>True if a follower offers to read the records from the object store.</summary>
+    public bool ReadsStore { get; init; }
+
     /// <summary>The broker epoch of a follower, or −1 if it did not send one.</summary>
     public long ReplicaEpoch { get; init; } = -1;
 

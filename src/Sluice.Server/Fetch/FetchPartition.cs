@@ -1,6 +1,7 @@
 using Sluice.Base.Buffers;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Replication.Relay;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Indexes;
@@ -75,6 +76,15 @@ internal struct FetchPartition
     /// <summary>The records with a lease on their file, or null if there are none.</summary>
     public FileRegion? Records;
 
+    /// <summary>How the records get to a follower, if their topic replicates through the object store.</summary>
+    public RelayRoute Route;
+
+    /// <summary>Where the records are in the store. Null unless the follower has offered to read it.</summary>
+    public List<RelayPointer>? Stored;
+
+    /// <summary>The size of the records in the store. They count against limits and throttles like those in the response.</summary>
+    public int StoredBytes;
+
     /// <summary>What must be read into the page cache before the partition can be read, or null if nothing is missing.</summary>
     public ColdBytes? Cold;
 
@@ -98,6 +108,9 @@ internal struct FetchPartition
 
     /// <summary>False if the response leaves the partition out, because nothing has changed.</summary>
     public bool IsIncluded;
+
+    /// <summary>True if the response has records, or says where they are.</summary>
+    public readonly bool HasRecords => Records is not null || StoredBytes > 0;
 
     /// <summary>True if the topic or the partition does not exist, as far as this broker knows.</summary>
     public readonly bool IsUnknown => Error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId;
@@ -154,6 +167,7 @@ internal struct FetchPartition
     {
         Records?.File.Dispose();
         Records = null;
+        (Stored, StoredBytes) = (null, 0);
         Cold = null;
         Aborted = null;
     }

@@ -1,4 +1,5 @@
 using Sluice.Replication.Isr;
+using Sluice.Replication.Relay;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Logs;
@@ -30,6 +31,7 @@ internal static class FetchReader
         foreach (ref FetchPartition target in fetch.Targets)
         {
             (target.Cold, target.RemoteOffset, target.Obstacle, target.IsIdle) = (null, null, null, false);
+            target.Route = RelayRoute.None;
             if (target.Partition is not { } partition)
             {
                 mustRespond |= !target.IsUnknown;
@@ -39,7 +41,12 @@ internal static class FetchReader
             bool isHeldBack = !parameters.IsConsumer && IsHeldBack(partition, parameters.ReplicaId);
             int left = isHeldBack ? 0 : (int)Math.Max(0, parameters.MaxBytes - bytes);
             bool wholeFirstBatch = bytes == 0 && !isHeldBack;
-            var read = new PartitionRead(target, parameters, Math.Min(left, target.MaxBytes), wholeFirstBatch, nowMs) { Watches = watches };
+            var read = new PartitionRead(target, parameters, Math.Min(left, target.MaxBytes), wholeFirstBatch, nowMs)
+            {
+                Watches = watches,
+                Fetch = fetch,
+                ResponseRoom = left,
+            };
             ErrorCode error = parameters.AllowsFollowers
                 ? partition.UseLogAsReplica(target.CurrentLeaderEpoch, ref read, static (log, leader, ref r) => r.Run(log, leader))
                 : partition.UseLogAsLeader(target.CurrentLeaderEpoch, ref read, static (log, leader, ref r) => r.Run(log, leader));
@@ -49,6 +56,8 @@ internal static class FetchReader
             if (target.Cold is not null) isBlocked |= !fetch.MayLoad(ref target, isFirst: bytes == 0 && !isCold, files);
             isCold |= target.Cold is not null;
             needsStore |= target.RemoteOffset is not null;
+            if (isHeldBack) target.Route = RelayRoute.None;
+            bytes += target.StoredBytes;
             if ((target.Records?.Length ?? target.Cold?.Length) is not { } length) continue;
             bytes += length + read.TrimmedBytes;
             files++;
@@ -84,6 +93,11 @@ internal static class FetchReader
         /// <summary>True if the session must hear of the next change.</summary>
         public bool Watches;
 
+        public required FetchOperation Fetch;
+
+        /// <summary>The only limit for records in the store. That of a partition would make a follower read an object twice.</summary>
+        public int ResponseRoom;
+
         private readonly FetchParameters _parameters = parameters;
 
         public void Run(PartitionLog log, PartitionLeader? leader)
@@ -109,13 +123,45 @@ internal static class FetchReader
                 return;
             }
             long upper = UpperOffset(log);
+            RelayRoute route = _parameters.IsConsumer ? RelayRoute.None : ChooseRoute(log, leader!, ref upper);
+            if (Target.FetchOffset < upper) Target.Route = route;
             if (Target.FetchOffset >= upper || (maxBytes == 0 && !wholeFirstBatch))
             {
                 if (_parameters.ReadCommitted) Target.Aborted = [];
                 Target.IsIdle = Target.FetchOffset >= upper && MayBeIdle(leader);
                 return;
             }
-            ReadRecords(log, upper);
+            if (route == RelayRoute.None) ReadRecords(log, upper);
+            else ReadRelayed(log, leader!, route, upper);
+        }
+
+        private readonly RelayRoute ChooseRoute(PartitionLog log, PartitionLeader leader, ref long upper)
+        {
+            if (Target.Partition!.Services.Relay is not { } relay || !relay.Serves(Target.Partition)) return RelayRoute.None;
+            if (!relay.IsInOtherRack(_parameters.ReplicaId)) return RelayRoute.None;
+            if (!_parameters.ReadsStore)
+                return leader.InSync.Committed.Contains(_parameters.ReplicaId) ? RelayRoute.Follower : RelayRoute.Behind;
+            if (Fetch.IsCatchingUp) return RelayRoute.Behind;
+            (RelayRoute route, long end) =
+                relay.Choose(log, leader, _parameters.ReplicaId, Target.FetchOffset, Fetch.Context.Loop.Lane.Now);
+            upper = Math.Min(upper, end);
+            return route;
+        }
+
+        private void ReadRelayed(PartitionLog log, PartitionLeader leader, RelayRoute route, long upper)
+        {
+            if (route == RelayRoute.Store)
+                Target.Stored = leader.Relay!.Collect(Target.FetchOffset, ResponseRoom, wholeFirstBatch, out Target.StoredBytes);
+            else if (route != RelayRoute.Wait) ReadRecords(log, upper);
+            else if (Target.FetchOffset + 1 == log.LogEndOffset) ReadLoneMarker(log);
+            if (Target.Records is not null && _parameters.ReadsStore) Target.Stored = [];
+        }
+
+        /// <summary>The marker that ends a transaction should not wait for a round of its own.</summary>
+        private void ReadLoneMarker(PartitionLog log)
+        {
+            LogRead read = log.ReadCached(Target.FetchOffset, RelayLimits.MarkerBytes, wholeFirstBatch: false, log.LogEndOffset, nowMs);
+            if (read.Region is not null) (Target.Records, Target.Route) = (read.Region, RelayRoute.Small);
         }
 
         private readonly int? FindBetterReplica(PartitionLeader? leader)

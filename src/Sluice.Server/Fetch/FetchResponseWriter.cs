@@ -1,6 +1,7 @@
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Requests;
 using Sluice.Storage.Indexes;
 
@@ -147,7 +148,7 @@ internal static class FetchResponseWriter
         bool namesLeader = version >= FirstVersionWithLeader
             && target.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch;
         PartitionImage? leader = namesLeader ? hints.Find(target.Topic, target.Index) : null;
-        writer.WriteUnsignedVarint((diverging ? 1u : 0) + (leader is null ? 0 : 1u));
+        writer.WriteUnsignedVarint((diverging ? 1u : 0) + (leader is null ? 0 : 1u) + (target.Stored is null ? 0 : 1u));
         if (diverging)
         {
             int tag = writer.BeginTag(0);
@@ -157,5 +158,6 @@ internal static class FetchResponseWriter
             writer.EndTag(tag);
         }
         if (leader is not null) LeaderHints.WriteLeader(writer, tag: 1, leader);
+        if (target.Stored is { } stored) RelayPointers.Write(writer, stored);
     }
 }

@@ -50,7 +50,7 @@ internal sealed class NodeParts
         Balance = NodeBackground.CreateBalance(this);
         Scrubber = new Scrubber(seams, View, directories.Data, events.OnLaneFailed);
         Groups = NodeCoordinators.CreateGroups(settings, seams, View, RequestFlush, events.OnLaneFailed);
-        Partitions = NodeReplicas.CreateServices(settings, seams, this);
+        Partitions = NodeReplicas.CreateServices(settings, seams, events, this);
         FollowerServices peers = NodeReplicas.CreateFollowerServices(settings, seams, this);
         Fetchers = new ReplicaFetchers(peers);
         Repairs = NodeBackground.CreateRepairs(peers, seams, events, this);

@@ -4,6 +4,7 @@ using Sluice.Server.Quorum.Registration;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Followers;
 using Sluice.Server.Replicas.Partitions;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 
@@ -21,7 +22,7 @@ internal static class NodeReplicas
     }
 
     /// <summary>Creates what the partitions share.</summary>
-    public static PartitionServices CreateServices(BrokerSettings settings, NodeSeams seams, NodeParts parts) =>
+    public static PartitionServices CreateServices(BrokerSettings settings, NodeSeams seams, NodeEvents events, NodeParts parts) =>
         new(parts.DirectoryLanes, settings.Disk.FlushBeforeAck, seams.Scheduler.Time)
         {
             OnLeadershipChanged = partition =>
@@ -35,6 +36,7 @@ internal static class NodeReplicas
             Io = seams.Io,
             Stalls = new StalledReads(seams.Log),
             RemoteReads = parts.Tiering?.Reads,
+            Relay = new StoreRelay(seams, parts.View, parts.Tiering, events.OnLaneFailed),
             OnDamageFound = partition => parts.Repairs.Add(partition),
             LagMaxMs = settings.Replication.LagMaxMs,
             LeaderThrottle = CreateThrottle(settings.Replication, seams.Scheduler.Time),
@@ -54,6 +56,7 @@ internal static class NodeReplicas
         IsRegistered = image => parts.Lifecycle.IsRegisteredIn(image),
         Throttle = parts.Partitions.FollowerThrottle,
         Tiering = parts.Tiering,
+        Relay = parts.Partitions.Relay!,
         RequestFlush = parts.RequestFlush,
         RequestFlushes = parts.RequestFlushes,
         WriteCheckpoints = parts.Housekeeping.WriteCheckpoints,

@@ -1,6 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas.Background;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
@@ -31,7 +32,9 @@ internal sealed class NodeStop(
         setState(NodeState.PendingControlledShutdown);
         _handover = new Handover(
             settings, parts, onDrained => ProduceDrain.Start(parts.Network.Loops, () => FinishRequests(onDrained)), seams.Log);
-        _handover.Start(() => ProduceDrain.Start(parts.Network.Loops, StopServing));
+        RelayDrain.Start(
+            parts.Partitions.Relay!, settings.Cluster.StopTimeoutMs / 10, parts.Metadata.Lane,
+            () => _handover.Start(() => ProduceDrain.Start(parts.Network.Loops, StopServing)));
     }
 
     private void StopServing()
@@ -108,6 +111,7 @@ internal sealed class NodeStop(
     {
         setState(NodeState.ShuttingDown);
         parts.Tiering?.Stop();
+        parts.Partitions.Relay!.Stop();
         parts.Repairs.StopWork(() => parts.Replicas.Lane.Post(_ =>
         {
             parts.Fetchers.Close();

@@ -31,6 +31,7 @@ internal static class MetricCatalog
         .. MachineMetrics.All,
         .. MemoryMetrics.All,
         .. TieringMetrics.All,
+        .. RelayMetrics.All,
     ]);
 
     /// <summary>The metrics of a node that is only a controller.</summary>

@@ -5,6 +5,7 @@ using Sluice.Server.Network.Quotas;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Background;
 using Sluice.Server.Replicas.Partitions;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Replicas.Repair;
 using Sluice.Server.Replicas.Tiering;
 using Sluice.Server.Runtime;
@@ -62,6 +63,8 @@ internal sealed record NodeReading
 
     /// <summary>Null if tiered storage is off.</summary>
     public RemoteAttempts? Tiering { get; init; }
+
+    public StoreRelay? Relay { get; init; }
 
     public CleanerReading Cleaner { get; init; } = new(null, 0, []);
 

@@ -5,6 +5,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Validation;
 using Sluice.Server.Replicas.Partitions;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;
@@ -54,6 +55,7 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
             RetentionBytes = config.Long("retention.bytes"),
             RetentionMs = config.Long("retention.ms"),
             IsTiered = isTiered,
+            ReplicatesThroughStore = config.Boolean(RelayTopics.Setting) && !TopicNames.IsInternal(topic),
             CopiesToRemote = isTiered && !config.Boolean("remote.log.copy.disable"),
             DeletesRemote = !isEnabled && config.Boolean("remote.log.delete.on.disable"),
             LocalRetentionBytes = config.Long("local.retention.bytes"),

@@ -91,6 +91,10 @@ internal sealed class MemoryShares(long heapBytes)
     public MemoryAccount RemoteCache => field ??= Open("remote-cache", 32,
         "Reads from tiered storage fail and are repeated. Look for slow consumers.", maximumBytes: 512 << 20);
 
+    /// <summary>Objects on their way to the store. Nothing is set aside, because their records can go without them.</summary>
+    public MemoryAccount StoreReplication => field ??= Ledger.Open("store-replication",
+        "Records bypass the object store, and cross zones. Check how long uploads take.", 0, Math.Min(heapBytes / 8, 256 << 20));
+
     /// <summary>
     /// The records of compressed batches while they are checked. All lanes that do so divide this among themselves. Batches that need more
     /// are checked one after the other, up to <see cref="StoredBatch"/>.

@@ -62,6 +62,9 @@ internal sealed class NodeStanding
     /// <summary>Tells the vitals lane whether the broker lets producers wait, and why. Set while the node is put together.</summary>
     public Func<Instant, NodeFinding?>? FindRefusals { get; set; }
 
+    /// <summary>The same for replication through the object store.</summary>
+    public Func<Instant, IEnumerable<NodeFinding>>? FindRelayFaults { get; set; }
+
     public void SetFindings(ImmutableArray<NodeFinding> findings) => _findings = [.. findings];
 
     /// <summary>Leaves out the sick brokers while no controller would ever restore them.</summary>

@@ -11,11 +11,15 @@ namespace Sluice.Server.Transactions;
 internal sealed record LoopTransactions(
     MarkerWriter Writer, MarkerRequests Markers, VerificationRequests Verifications, TransactionMemory Memory, TransactionCounters Counters)
 {
+    /// <summary>For topics that replicate through the object store. Their markers wait for the uploads before them.</summary>
+    public required MarkerRequests RelayedMarkers { get; init; }
+
     public LogLimit Warnings { get; } = new(lines: 1, periodMs: 60_000);
 
     public void OnBrokersChanged()
     {
         Markers.DropStaleLinks();
+        RelayedMarkers.DropStaleLinks();
         Verifications.DropStaleLinks();
     }
 
@@ -23,6 +27,7 @@ internal sealed record LoopTransactions(
     public void Close()
     {
         Markers.Close();
+        RelayedMarkers.Close();
         Verifications.Close();
     }
 }

@@ -6,6 +6,7 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Replicas;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Transactions;
@@ -54,7 +55,9 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
             else
             {
                 if (leader < 0) CountWithoutLeader(ofLeader.Count());
-                loop.Markers.Send(leader, marker.Producer.Id, ToRequest(marker, ofLeader), errorOf => OnResults(ofLeader, errorOf, lane));
+                bool isRelayed = ofLeader.Any(partition => RelayTopics.Asks(view.Image.Configs, partition.Topic));
+                MarkerRequests requests = isRelayed ? loop.RelayedMarkers : loop.Markers;
+                requests.Send(leader, marker.Producer.Id, ToRequest(marker, ofLeader), errorOf => OnResults(ofLeader, errorOf, lane));
             }
         }
     }

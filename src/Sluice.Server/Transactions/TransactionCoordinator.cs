@@ -31,7 +31,10 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
             new MarkerWriter(node.Groups, shards.Encoder, shards.Lane), new MarkerRequests(node, shards.Loop),
             new VerificationRequests(node, shards.Loop),
             new TransactionMemory(Services.Memory.TransactionalIds, Services.Memory.TransactionPartitions),
-            shards.Loop.Counters.Transactions));
+            shards.Loop.Counters.Transactions)
+        {
+            RelayedMarkers = new MarkerRequests(node, shards.Loop),
+        });
     }
 
     /// <summary>Returns the parts that belong to a loop. Only its lane may use them.</summary>

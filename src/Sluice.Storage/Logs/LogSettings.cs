@@ -47,6 +47,9 @@ public sealed record LogSettings
     /// <summary>remote.storage.enable, but false for compacted and internal topics.</summary>
     public bool IsTiered { get; init; }
 
+    /// <summary>sluice.store.replication.enable, but false for internal topics.</summary>
+    internal bool ReplicatesThroughStore { get; init; }
+
     /// <summary>True if the log is tiered and <c>remote.log.copy.disable</c> is off. Local retention applies only then.</summary>
     public bool CopiesToRemote { get; init; }
 

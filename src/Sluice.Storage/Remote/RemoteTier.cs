@@ -12,6 +12,9 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, MemoryAccou
     /// <summary>How many partitions had a folder when <see cref="DeleteUnknownTopics"/> last looked.</summary>
     public int FolderCount { get; private set; }
 
+    /// <summary>Learns what <see cref="DeleteUnknownTopics"/> has found in the folder of the cluster.</summary>
+    internal Action<IReadOnlyList<RemoteEntry>>? OnFoldersListed { get; set; }
+
     internal IRemoteStore Store => store;
 
     internal RemoteCache Cache { get; } = new(memory);
@@ -37,6 +40,7 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, MemoryAccou
     {
         IReadOnlyList<RemoteEntry> partitions = store.List($"{clusterId}/");
         FolderCount = partitions.Count;
+        OnFoldersListed?.Invoke(partitions);
         int count = 0;
         IOException? firstFailure = null;
         foreach (RemoteEntry partition in partitions.Where(one => ObjectNames.ParseTopicId(one.Name) is { } id && !exists(id)))

@@ -174,6 +174,16 @@ tests:
         expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         exp_samples: [{ labels: '{alertname="SluiceRetentionBlocked", instance="lasting"}', value: 1 }]
 
+  - name: Replication that avoids the object store raises an alarm if that lasts
+    interval: 1m
+    input_series:
+      - { series: 'sluice_node_finding{job="sluice", instance="a", culprit="1", kind="store-replication-failing", severity="warning"}', values: 1+0x20 }
+      - { series: 'sluice_node_finding{job="sluice", instance="b", culprit="2", kind="store-replication-bypassed", severity="warning"}', values: 1+0x3 stale }
+    promql_expr_test:
+      - eval_time: 16m
+        expr: count by (alertname, kind) (ALERTS{kind!="", alertstate="firing"})
+        exp_samples: [{ labels: '{alertname="SluiceNodeWarning", kind="store-replication-failing"}', value: 1 }]
+
   - name: A sick node raises one alarm although several nodes report it, and a single blip and a warning raise none
     interval: 1m
     input_series:

@@ -30,10 +30,11 @@ internal sealed class ClusterSimulation : IDisposable
     private readonly MetadataChecker _metadata;
     private readonly ClusterHistory _history;
     private readonly ClusterTiering? _tiering;
+    private readonly ClusterRelay? _relay;
     private readonly ClusterBalancing? _balancing;
     private ClusterClients? _clients; // once the topic exists
 
-    private ClusterSimulation(ulong seed, bool isTraced, bool isWindows, bool isTiered, bool isBalanced)
+    private ClusterSimulation(ulong seed, bool isTraced, bool isWindows, bool isTiered, bool isBalanced, bool isRelayed)
     {
         var random = new Prng(seed, "turns");
         bool hasTransactions = new Prng(seed, "transactions").NextInt(3) > 0;
@@ -47,7 +48,12 @@ internal sealed class ClusterSimulation : IDisposable
         };
         var cluster = new SteppedCluster(
             _plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, surroundings, _plan.RolesOf);
-        _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running }) { IsTiered = isTiered };
+        _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running })
+        {
+            IsTiered = isTiered,
+            IsRelayed = isRelayed,
+        };
+        if (isRelayed) _relay = new ClusterRelay(_world, _plan);
         if (isTiered) _tiering = new ClusterTiering(_world);
         _partitions = [.. Enumerable.Range(0, _plan.Partitions).Select(i => new ClusterPartition(ClusterPlan.Topic, i,
             new PartitionModel($"{ClusterPlan.Topic}-{i}", _plan.HasRetention, _world.Tally)
@@ -62,9 +68,10 @@ internal sealed class ClusterSimulation : IDisposable
     }
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
-    public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows, bool isTiered = false, bool isBalanced = false)
+    public static SimulationResult Run(
+        ulong seed, bool isTraced, bool isWindows, bool isTiered = false, bool isBalanced = false, bool isRelayed = false)
     {
-        using var simulation = new ClusterSimulation(seed, isTraced, isWindows, isTiered, isBalanced);
+        using var simulation = new ClusterSimulation(seed, isTraced, isWindows, isTiered, isBalanced, isRelayed);
         ClusterWorld world = simulation._world;
         Exception? failure = null;
         try
@@ -89,9 +96,11 @@ internal sealed class ClusterSimulation : IDisposable
     {
         _clients = Start();
         _tiering?.Begin(_world.Brokers[0].Connect());
+        _relay?.Begin(_world.Brokers[0].Connect());
         PlayFaults();
         _clients.EndAdministration();
         _tiering?.Heal();
+        _relay?.Heal();
         _faults.Heal(StepUntil);
         StepUntilCaughtUp(_faults.TryEndDamage);
         long settledMs = _world.Cluster.NowMs + LateChangesMs;
@@ -110,7 +119,7 @@ internal sealed class ClusterSimulation : IDisposable
         _checker.CompareReplicas();
         _tiering?.Check(_partitions);
         _clients.ReadReplicas(readable);
-        StepUntil(() => _clients.HaveReadReplicas && _tiering?.Orphan is null);
+        StepUntil(() => _clients.HaveReadReplicas && _tiering?.Orphan is null && _relay?.HasOldObjects != true);
         if (_plan.IsCompact) _clients.CheckNewest();
     }
 
@@ -124,6 +133,7 @@ internal sealed class ClusterSimulation : IDisposable
             if (_balancing is not null && turn % TurnsPerMove == 0) InterruptMoves(_balancing);
             _faults.Turn();
             _tiering?.Turn();
+            _relay?.Turn();
         }
     }
 

@@ -126,6 +126,7 @@ internal sealed class ClusterTiering(ClusterWorld world)
 
     private bool IsOrphan(string key)
     {
+        if (ClusterRelay.Owns(key)) return false;
         string[] parts = key.Split('/');
         if (world.NewestImage!.Topics.Find(ObjectNames.ParseTopicId($"{parts[1]}/")!.Value) is not { } topic) return true;
         if ((SegmentName.Parse(parts[2], ObjectNames.Segment) ?? SegmentName.Parse(parts[2], ObjectNames.Done)) is not { } name)

@@ -33,6 +33,9 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
     /// <summary>True if topics are to use tiered storage.</summary>
     public bool IsTiered { get; init; }
 
+    /// <summary>True if topics are to replicate through the store.</summary>
+    public bool IsRelayed { get; init; }
+
     /// <summary>Reads records and checks what holds for every log.</summary>
     public RecordWalk Records { get; } = new();
 

@@ -30,6 +30,7 @@ internal sealed record Arguments
         --transactions    simulate only transactions, on one node or on several
         --shares          simulate only share groups, on one node or on several
         --tiering         simulate a cluster whose topics use tiered storage
+        --relay           simulate a cluster whose topics replicate through the object store
         --balancing       simulate a cluster whose controller moves replicas by itself
         --sick            simulate a cluster in which one node at a time has a sick disk, link or clock
         """;
@@ -75,6 +76,7 @@ internal sealed record Arguments
         "--damage" => DamageSimulation.Run(seed, isTraced, isWindows),
         "--transactions" => TransactionSimulation.Run(seed, isTraced, isWindows),
         "--tiering" => ClusterSimulation.Run(seed, isTraced, isWindows, isTiered: true),
+        "--relay" => ClusterSimulation.Run(seed, isTraced, isWindows, isTiered: seed % 4 == 0, isRelayed: true),
         "--balancing" => ClusterSimulation.Run(seed, isTraced, isWindows, isBalanced: true),
         "--shares" => ShareSimulation.Run(seed, isTraced, isWindows),
         "--sick" => SickSimulation.Run(seed, isTraced),
@@ -146,7 +148,7 @@ internal sealed record Arguments
         "--quiet" => this with { IsQuiet = true },
         "--worker" => this with { IsWorker = true },
         "--windows" => this with { ForcesWindows = true },
-        "--voters" or "--restores" => this with { Kind = word },
+        "--voters" or "--restores" or "--relay" => this with { Kind = word },
         "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" or "--balancing" or "--sick" =>
             this with { Kind = word },
         _ => null,

@@ -82,6 +82,7 @@ internal enum Counter
     StoreWrites,
     StoreReads,
     StoreFaults,
+    RelayReads,
     Steps,
     Interleavings,
     DiskUsesUnderLocks,

@@ -1,4 +1,5 @@
 using Sluice.Protocol.Errors;
+using Sluice.Replication.Relay;
 using Sluice.Storage.Epochs;
 
 namespace Sluice.Server.Replicas.Followers;
@@ -23,6 +24,9 @@ internal readonly record struct FetchedPartition
     public int RecordsStart { get; init; }
 
     public int RecordsLength { get; init; }
+
+    /// <summary>Where the records are in the object store, or null if the leader says nothing of a store.</summary>
+    public RelayPointer[]? Stored { get; init; }
 
     /// <summary>Returns false for an offset that no log can have, and that only a faulty leader sends.</summary>
     public static bool IsPlausible(long offset) => offset is >= 0 and <= long.MaxValue / 2;

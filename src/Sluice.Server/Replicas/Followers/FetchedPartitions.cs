@@ -1,5 +1,7 @@
 using Sluice.Protocol.Wire;
+using Sluice.Replication.Relay;
 using Sluice.Server.Network;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Storage.Epochs;
 
 namespace Sluice.Server.Replicas.Followers;
@@ -79,17 +81,20 @@ internal ref struct FetchedPartitions
             LogStartOffset = logStartOffset,
             RecordsStart = _bodyStart + recordsEnd - records.Length,
             RecordsLength = records.Length,
-            Diverging = ReadTags(),
+            Diverging = ReadTags(out RelayPointer[]? stored),
+            Stored = stored,
         };
     }
 
-    private EpochEnd ReadTags()
+    private EpochEnd ReadTags(out RelayPointer[]? stored)
     {
+        stored = null;
         var diverging = new EpochEnd(-1, -1);
         for (int count = _reader.ReadTagCount(); count > 0; count--)
         {
             uint tag = _reader.ReadTag(out int end);
             if (tag == DivergingTag) diverging = new EpochEnd(_reader.ReadInt32(), _reader.ReadInt64());
+            if (tag == RelayPointers.Tag) stored = RelayPointers.Read(ref _reader);
             _reader.SkipTag(end);
         }
         return diverging;

@@ -6,6 +6,7 @@ using Sluice.Server.Network;
 using Sluice.Server.Network.Authentication;
 using Sluice.Server.Network.Quotas;
 using Sluice.Server.Replicas.Partitions;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Replicas.Tiering;
 using Sluice.Server.Settings;
 
@@ -45,6 +46,8 @@ internal sealed record FollowerServices
 
     /// <summary>Null if tiered storage is off.</summary>
     public TieredStorage? Tiering { get; init; }
+
+    public required StoreRelay Relay { get; init; }
 
     /// <summary>Where the fetchers show that they wait for their leaders.</summary>
     public FetchWatch Watch { get; } = new();

@@ -5,7 +5,8 @@ namespace Sluice.Server.Replicas.Followers;
 
 /// <summary>
 /// The fetchers that copy from one leader, each over a connection of its own. They get new partitions in turn, so each topic is spread
-/// evenly, whichever of its partitions this leader has. Owned by the replica lane.
+/// evenly, whichever of its partitions this leader has. Topics that replicate through the object store share one more fetcher, so they
+/// delay no others, and each object is read once. Owned by the replica lane.
 /// </summary>
 /// <param name="services">The services of the node.</param>
 /// <param name="leaderId">The leader.</param>
@@ -15,7 +16,9 @@ internal sealed class LeaderFetchers(FollowerServices services, int leaderId, IR
 {
     private readonly Dictionary<Partition, (FetcherPair Fetcher, int LeaderEpoch)> _partitions = [];
     private readonly HashSet<Partition> _moving = [];
-    private List<FetcherPair> _fetchers = [];
+    private readonly List<FetcherPair> _ordinary = [];
+    private List<FetcherPair> _fetchers = []; // all, in the order of their creation
+    private FetcherPair? _forStore;
     private (string Host, int Port) _address = ("", 0);
     private int _connected; // so many of the fetchers know the address
     private int _turn;
@@ -30,7 +33,7 @@ internal sealed class LeaderFetchers(FollowerServices services, int leaderId, IR
         else _moving.Remove(partition);
         bool isKnown = _partitions.TryGetValue(partition, out (FetcherPair Fetcher, int LeaderEpoch) known);
         if (isKnown && known.LeaderEpoch == leaderEpoch) return;
-        FetcherPair fetcher = isKnown ? known.Fetcher : TakeTurn();
+        FetcherPair fetcher = isKnown ? known.Fetcher : Choose(partition);
         _partitions[partition] = (fetcher, leaderEpoch);
         fetcher.Lane.Post(_ => fetcher.For(partition, isMoving).Follow(partition, leaderEpoch));
     }
@@ -54,6 +57,9 @@ internal sealed class LeaderFetchers(FollowerServices services, int leaderId, IR
         }
     }
 
+    /// <summary>True if a topic has begun or ceased to use the object store. <see cref="Resize"/> gives it the right fetcher.</summary>
+    public bool HasMisplaced() => _partitions.Any(entry => services.Relay.Serves(entry.Key) != (entry.Value.Fetcher == _forStore));
+
     /// <summary>
     /// Replaces the fetchers by another number of new ones. When the leader changes, the log refuses work of the former epoch. Here the
     /// epoch stays, so a late truncation could remove what the new fetcher has acknowledged. Therefore that one waits for the old one.
@@ -61,13 +67,14 @@ internal sealed class LeaderFetchers(FollowerServices services, int leaderId, IR
     public void Resize(int newCount)
     {
         List<FetcherPair> former = _fetchers;
-        (_fetchers, count, _connected, _turn) = ([], newCount, 0, 0);
+        (_fetchers, _forStore, count, _connected, _turn) = ([], null, newCount, 0, 0);
+        _ordinary.Clear();
         Dictionary<Partition, Action> successors = []; // other lanes only read it
         List<Partition> ordered =
             [.. _partitions.Keys.OrderBy(static one => one.Name.Topic, StringComparer.Ordinal).ThenBy(static one => one.Name.Partition)];
         foreach (Partition partition in ordered)
         {
-            FetcherPair fetcher = TakeTurn();
+            FetcherPair fetcher = Choose(partition);
             var followed = new FollowedPartition(partition, _partitions[partition].LeaderEpoch);
             _partitions[partition] = (fetcher, followed.LeaderEpoch);
             bool isMoving = _moving.Contains(partition);
@@ -84,15 +91,19 @@ internal sealed class LeaderFetchers(FollowerServices services, int leaderId, IR
         foreach (FetcherPair fetcher in _fetchers) fetcher.Lane.Post(_ => fetcher.Close());
     }
 
-    private FetcherPair TakeTurn()
+    private FetcherPair Choose(Partition partition)
     {
-        if (_turn == _fetchers.Count)
-        {
-            ProcessorLoop loop = loops[(int)((((long)leaderId * count) + _turn) % loops.Count)];
-            _fetchers.Add(new FetcherPair(services, leaderId, loop.Lane, loop.Buffers));
-        }
-        FetcherPair fetcher = _fetchers[_turn];
+        if (services.Relay.Serves(partition)) return _forStore ??= Create(place: count, isForStore: true);
+        if (_turn == _ordinary.Count) _ordinary.Add(Create(_turn, isForStore: false));
+        FetcherPair fetcher = _ordinary[_turn];
         _turn = (_turn + 1) % count;
         return fetcher;
+    }
+
+    private FetcherPair Create(int place, bool isForStore)
+    {
+        ProcessorLoop loop = loops[(int)((((long)leaderId * count) + place) % loops.Count)];
+        _fetchers.Add(new FetcherPair(services, leaderId, loop.Lane, loop.Buffers, isForStore));
+        return _fetchers[^1];
     }
 }

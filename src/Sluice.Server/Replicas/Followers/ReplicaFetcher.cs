@@ -52,6 +52,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         PeerConnection? former = _connection;
         _connection = null;
         former?.Abandon();
+        _download?.Cancel();
         _slot.End();
         _isFetching = false;
         _session.Restart();
@@ -144,6 +145,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         services.Watch.Close(_slot);
         _connection?.Close();
         _connection = null;
+        _download?.Cancel();
         if (_timer is not null) lane.Disarm(_timer);
         if (_interruption is not null) lane.Disarm(_interruption);
     }
@@ -182,6 +184,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         _slot.Begin(connection, request.MaxWaitMs);
         int nodeId = services.Settings.NodeId;
         request.ReplicaId = nodeId;
+        request.ReadsStore = OfferToReadStore();
         MetadataImage image = services.View.Current.Image;
         if (services.IsRegistered(image)) _brokerEpoch = image.Cluster.Broker(nodeId)!.Epoch;
         request.ReplicaState = new() { ReplicaId = nodeId, ReplicaEpoch = _brokerEpoch };
@@ -248,6 +251,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
                 OnFetched(partition, response);
             }
             _session.OnResponse(fetched.SessionId, isIdle && !IsAnyHeldBack());
+            if (_readsStore) BeginDownload();
         }
         finally
         {
@@ -282,6 +286,8 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
                 break;
             case ErrorCode.None when followed.Partition.EndsWithUncheckedRecords(followed.LeaderEpoch, fetched.LogStartOffset):
                 DropUncheckedRecords(followed, fetched.LogStartOffset);
+                break;
+            case ErrorCode.None when TryNoteStored(followed, fetched):
                 break;
             case ErrorCode.None when fetched.RecordsLength > 0:
                 Append(followed, fetched, response);

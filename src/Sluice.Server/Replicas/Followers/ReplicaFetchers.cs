@@ -49,10 +49,11 @@ internal sealed class ReplicaFetchers(FollowerServices services)
     public void OnImage(MetadataImage image)
     {
         int count = Math.Clamp(services.View.Current.TopicSettings.Layers.Int("num.replica.fetchers"), 1, MaxCount);
+        bool haveRelayTopicsChanged = services.Relay.OnImage();
         int working = 0;
         foreach (LeaderFetchers source in _sources.Values)
         {
-            if (count != _count) source.Resize(count);
+            if (count != _count || (haveRelayTopicsChanged && source.HasMisplaced())) source.Resize(count);
             working += source.Working;
         }
         _count = count;

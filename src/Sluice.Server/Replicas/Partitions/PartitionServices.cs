@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Replication.Isr;
 using Sluice.Server.Network.Quotas;
 using Sluice.Server.Replicas.Background;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Replicas.Tiering;
 using Sluice.Server.Runtime;
 
@@ -36,6 +37,9 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
 
     /// <summary>Loads records from tiered storage. It is null if that is off.</summary>
     public RemoteReads? RemoteReads { get; init; }
+
+    /// <summary>Replication through the object store. Only partitions outside a node lack it.</summary>
+    public StoreRelay? Relay { get; init; }
 
     /// <summary>Called when a log has something to repair, under its lock.</summary>
     public Action<Partition>? OnDamageFound { get; init; }

@@ -8,10 +8,11 @@ namespace Sluice.Server.Replicas.Tiering;
 internal static class RemoteStores
 {
     /// <summary>Returns null if tiered storage is off. It does not use the store, so a node also starts while that is down.</summary>
-    public static IRemoteStore? Open(BrokerSettings settings, NodeSeams seams)
+    public static IRemoteStore? Open(BrokerSettings settings, NodeSeams seams, bool isShortLived = false)
     {
         if (settings.RemoteStore is not { } address) return null;
         if (address.Kind == StoreKind.Folder) return new FolderStore(seams.Disk, address.Place);
+        if (isShortLived) address = address with { StorageClass = null }; // the cheap classes charge for a month or more
         if (seams.OpenCloudStore is { } open) return new CountedStore(open(address), seams.StoreRequests);
         const string name = RemoteStoreSettings.Url;
         string message = $"Only the program sluice can reach {address}. Set {name} to a folder.";

@@ -1,0 +1,84 @@
+using Sluice.Base.Lanes;
+using Sluice.Replication.Relay;
+using Sluice.Server.Replicas.Tiering;
+using Sluice.Server.Runtime;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Server.Replicas.Relay;
+
+/// <summary>
+/// The relay's folder in the store, and the lanes that wait for it. It shares neither lanes nor connections with tiered storage. Each call
+/// blocks, and returns its failure, or null.
+/// </summary>
+internal sealed class RelayStore
+{
+    /// <summary>It lies beside the folders of tiered partitions. It has no topic id, so their sweep leaves it alone.</summary>
+    public const string FolderName = "replication/";
+
+    private readonly IRemoteStore _store;
+    private readonly NodeSeams _seams;
+    private readonly RelayCounters _counters;
+    private readonly string _folder;
+    private readonly int _nodeId;
+    private int _number;
+
+    public RelayStore(NodeSeams seams, BrokerView view, RelayCounters counters, Action<Lane, Exception> fault)
+    {
+        _store = RemoteStores.Open(view.Settings, seams, isShortLived: true)!;
+        (_seams, _counters, _folder, _nodeId) = (seams, counters, $"{view.ClusterId}/{FolderName}", view.NodeId);
+        Writers = new RemoteLanes(seams.Scheduler, "relay-writer", count: 0, fault);
+        Readers = new RemoteLanes(seams.Scheduler, "relay-reader", count: 0, fault);
+        Sweepers = new RemoteLanes(seams.Scheduler, "relay-sweeper", count: 0, fault);
+    }
+
+    public RemoteLanes Writers { get; }
+
+    public RemoteLanes Readers { get; }
+
+    public RemoteLanes Sweepers { get; }
+
+    /// <summary>The time that most nodes agree on, so that one wrong clock deletes no young objects.</summary>
+    public long AgreedTimeMs(Lane lane) => _seams.Standing.AgreedTimeMs(lane.Now, lane.NowMs);
+
+    /// <summary>Only for the relay lane.</summary>
+    public RelayObjectName NextName(Lane lane) => new(AgreedTimeMs(lane), _nodeId, _number++);
+
+    public string? Write(RelayObjectName name, byte[] bytes, int length) => Call(RelayCall.Put, () =>
+    {
+        using var content = new MemoryStream(bytes, 0, length, writable: false);
+        _store.Write(_folder + name, content);
+    });
+
+    /// <inheritdoc cref="IRemoteStore.Scan"/>
+    public string? Scan(RelayObjectName name, int position, int length, Action<ReadOnlySpan<byte>> onBytes) =>
+        Call(RelayCall.Get, () => _store.Scan(_folder + name, position, length, onBytes));
+
+    public string? List(List<RelayObjectName> into) => Call(
+        RelayCall.List,
+        () => into.AddRange(_store.List(_folder).Select(static entry => RelayObjectName.Parse(entry.Name)).OfType<RelayObjectName>()));
+
+    public string? Delete(RelayObjectName name) => Call(RelayCall.Delete, () => _store.Delete(_folder + name));
+
+    /// <summary>It does not wait for calls that are under way.</summary>
+    public void Stop()
+    {
+        Writers.Stop(_seams.Scheduler);
+        Readers.Stop(_seams.Scheduler);
+        Sweepers.Stop(_seams.Scheduler);
+        _store.Dispose();
+    }
+
+    private string? Call(RelayCall kind, Action call)
+    {
+        _counters.Add(kind);
+        try
+        {
+            call();
+            return null;
+        }
+        catch (Exception failure)
+        {
+            return failure.Message; // whatever a store or its library does, the node goes on
+        }
+    }
+}

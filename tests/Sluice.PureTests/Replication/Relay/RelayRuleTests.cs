@@ -1,0 +1,99 @@
+using Sluice.Base;
+using Sluice.Replication.Relay;
+using Xunit;
+
+namespace Sluice.Tests.Replication.Relay;
+
+public sealed class RelayRuleTests
+{
+    private const long NoLimit = long.MaxValue;
+
+    private static readonly RelayLimits Limits = new(IntervalMs: 250, TimeoutMs: 2_000, MinBytes: 0, RetentionMs: 300_000);
+
+    [Theory]
+    [InlineData(9, 0, nameof(RelayRoute.Behind), NoLimit)]
+    [InlineData(10, 0, nameof(RelayRoute.Small), 20)]
+    [InlineData(20, 0, nameof(RelayRoute.Store), 40)]
+    [InlineData(39, 4_000, nameof(RelayRoute.Store), 40)]
+    [InlineData(39, 4_001, nameof(RelayRoute.Behind), NoLimit)]
+    [InlineData(40, 2_000, nameof(RelayRoute.Wait), 50)]
+    [InlineData(40, 2_001, nameof(RelayRoute.Failed), 50)]
+    [InlineData(60, 4_250, nameof(RelayRoute.Wait), NoLimit)]
+    [InlineData(60, 4_251, nameof(RelayRoute.Busy), NoLimit)]
+    public void The_route_follows_from_the_piece_with_the_offset_and_from_its_age(long offset, int nowMs, string route, long upperOffset) =>
+        Assert.Equal((Enum.Parse<RelayRoute>(route), upperOffset), CreateTrack().Choose(offset, At(nowMs)));
+
+    [Theory]
+    [InlineData(25, 1_000, false, 200)] // the upload after a pending one would leave a gap
+    [InlineData(30, 1_000, false, 100)]
+    [InlineData(20, 199, false, 100)]
+    [InlineData(20, 99, false, 0)]
+    [InlineData(20, 0, true, 100)]
+    public void A_follower_gets_whole_pieces_without_a_gap(long offset, int maxBytes, bool wholeFirstPiece, int expectedBytes)
+    {
+        List<RelayPointer> pointers = CreateTrack().Collect(offset, maxBytes, wholeFirstPiece, out int bytes);
+        Assert.Equal((expectedBytes, expectedBytes), (bytes, pointers.Sum(static pointer => pointer.Length)));
+    }
+
+    [Fact]
+    public void Uploads_end_when_no_follower_asks_for_them()
+    {
+        RelayTrack track = CreateTrack();
+        track.BeginRound(appendedBytes: 1, At(3_000));
+        track.BeginRound(appendedBytes: 2, At(5_000));
+        Assert.Equal((false, true), (track.IsAbandoned(At(7_000)), track.IsAbandoned(At(7_001))));
+
+        track.Choose(60, At(7_000));
+
+        Assert.False(track.IsAbandoned(At(7_001)));
+    }
+
+    [Fact]
+    public void The_pauses_double_while_probes_pass_and_records_fail_and_begin_anew_after_a_calm_time()
+    {
+        var breaker = new RelayBreaker();
+        int nowMs = 0;
+        foreach (int pauseMs in (int[])[1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000])
+        {
+            breaker = breaker.AfterFailure("first", At(nowMs)).AfterFailure("at the same time", At(nowMs));
+            nowMs += pauseMs;
+            Assert.True(breaker.AfterProbe(failure: null, At(nowMs - 1)).IsTripped);
+            breaker = breaker.AfterProbe(failure: null, At(nowMs));
+            Assert.Equal((false, pauseMs > 1_000), (breaker.IsTripped, breaker.IsFailing(At(nowMs))));
+        }
+
+        Assert.False(breaker.IsFailing(At(nowMs + 30_000)));
+        Assert.True(breaker.AfterFailure("again", At(nowMs + 30_000)).IsProbeDue(At(nowMs + 31_000)));
+    }
+
+    [Theory]
+    [InlineData(0, 250)]
+    [InlineData(1, 250)]
+    [InlineData(25, 70)]
+    [InlineData(1_000, 10)]
+    public void Rounds_come_sooner_if_an_object_would_overflow(long mib, long pauseMs) =>
+        Assert.Equal(pauseMs, Limits.NextRoundMs(mib << 20, elapsedMs: 250));
+
+    [Theory]
+    [InlineData("700001_1_0.batches", false)]
+    [InlineData("700000_1_-5.batches", true)]
+    [InlineData("400001_2_0.batches", false)]
+    [InlineData("400000_2_0.batches", true)]
+    [InlineData("9223372036854775807_2_0.batches", true)]
+    [InlineData("0_1_0.segment", false)]
+    [InlineData("0_1.batches", false)]
+    public void A_broker_deletes_its_own_objects_first_and_never_those_of_strangers(string name, bool isDeleted) =>
+        Assert.Equal(isDeleted, RelayObjectName.Parse(name) is { } parsed && Limits.IsExpired(parsed, nodeId: 1, nowMs: 1_000_000));
+
+    private static Instant At(int milliseconds) => default(Instant).PlusMs(milliseconds);
+
+    /// <summary>Pieces of ten offsets and 100 bytes from offset 10 on. The last round, at 2 s, has found nothing.</summary>
+    private static RelayTrack CreateTrack()
+    {
+        var track = new RelayTrack(Limits, endOffset: 10, appendedBytes: 0, At(0));
+        RelayRoute[] routes = [RelayRoute.Small, RelayRoute.Store, RelayRoute.Store, RelayRoute.Wait, RelayRoute.Store];
+        foreach (RelayRoute route in routes) track.Add(track.EndOffset + 10, new RelayOutcome(At(0), route), new(default, 0, 100, 0));
+        track.BeginRound(appendedBytes: 0, At(2_000));
+        return track;
+    }
+}
