@@ -17,7 +17,7 @@ public sealed class GroupedStream<TKey, TValue>
     public KTable<TKey, TValue> Reduce(string name, Func<TValue, TValue, TValue?> reduce) =>
         TableSteps.Aggregate(_flow, name, Fold.Reduce(_flow.Values, reduce));
 
-    /// <summary>Begins with a seed for each key, and adds each value. The aggregate may be changed in place. Null deletes the key.</summary>
+    /// <summary>Adds each value of a key to a seed. The aggregate may be changed in place. Null deletes the key.</summary>
     public KTable<TKey, TResult> Aggregate<TResult>(
         string name, Func<TResult> seed, Func<TResult, TValue, TResult?> add, ISerde<TResult>? serde = null) =>
         TableSteps.Aggregate(_flow, name, Fold.Aggregate(serde ?? _flow.Graph.Serdes.Get<TResult>(), seed, add));

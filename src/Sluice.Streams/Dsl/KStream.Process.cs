@@ -102,7 +102,9 @@ public partial class KStream<TKey, TValue>
         new(name, Flow.Keys, serde ?? Flow.Graph.Serdes.Get<TState>());
 
     private ProcessedStream<TKey, TState, TResult> AddProcess<TState, TResult>(
-        ProcessPlan<TKey, TState, TResult> plan, Func<TValue, KeyContext<TKey, TState, TResult>, ValueTask> handler, ISerde<TResult>? results)
+        ProcessPlan<TKey, TState, TResult> plan,
+        Func<TValue, KeyContext<TKey, TState, TResult>, ValueTask> handler,
+        ISerde<TResult>? results)
     {
         ArgumentNullException.ThrowIfNull(handler);
         Step<TKey, TResult> step = Flow.ThenWithStore<TKey, TResult, TState>(

@@ -12,7 +12,7 @@ public class KeyState<T>
 
     private protected KeyState(HandlerCall call) => _call = call;
 
-    /// <summary>The key's state, or the type's default if it has none. Changes inside of the object are saved too. Null deletes it.</summary>
+    /// <summary>The key's state, or else the type's default. Changes inside of the object are saved too. Null deletes it.</summary>
     public T? Value
     {
         get => HasValue ? Current.Value : default;
@@ -84,6 +84,6 @@ public class KeyState<T>
 
     private void ThrowIfFinished()
     {
-        if (!_call.IsRunning) throw new InvalidOperationException("A KeyState was used after its handler had finished. Await all its work.");
+        if (!_call.IsRunning) throw new InvalidOperationException("A KeyState was used after its handler had ended. Await all its work.");
     }
 }

@@ -7,7 +7,7 @@ namespace Sluice.Streams.Operators;
 /// Java's format of the values in the repartition topic of a regrouped table. The last byte says what precedes it: 0 the removed value,
 /// 1 the added value, and 2 the added value's length as a zigzag varint, the added value and the removed one.
 /// </summary>
-internal sealed class ChangeSerde<T>(ISerde<T> values) : ISerde<Change<T>>
+internal sealed class ChangeSerde<T>(ISerde<T> values) : ISerde<Change<T>>, IWrappingSerde
 {
     private const byte Removed = 0;
     private const byte Added = 1;
@@ -15,6 +15,8 @@ internal sealed class ChangeSerde<T>(ISerde<T> values) : ISerde<Change<T>>
 
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? _scratch;
+
+    public object Inner => values;
 
     public void Serialize(Change<T> data, IBufferWriter<byte> writer, SerializationContext context)
     {

@@ -9,7 +9,7 @@ internal sealed class DueEntries<TKey>(RawStore store, ISerde<TKey> keys, Func<l
 {
     private RawEntry _due;
 
-    public WorkUnit Unit => new(store.Committed.Description.Name, _due.Cell.Time, Convert.ToHexString(_due.Key));
+    public WorkUnit Unit => new(store.Committed.Description.Name, _due.Cell.Time, Convert.ToHexString(_due.Key)) { Tag = _due.Cell.Tag };
 
     public bool FindDue() => store.TrySeek(EntryId.Min, dueUpTo(), out _due);
 

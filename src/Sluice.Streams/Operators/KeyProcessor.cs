@@ -55,7 +55,8 @@ internal sealed class KeyProcessor<TKey, TValue, TState, TResult> : IHandlerCall
         _call.Begin(_key.WrittenMemory, trigger, cancellationToken);
         try
         {
-            await (trigger.Kind == TriggerKind.Record ? _onRecord(value, _context) : _plan.OnTimer!(_context)).ConfigureAwait(false);
+            if (trigger.Kind == TriggerKind.Record) await _onRecord(value, _context).ConfigureAwait(false);
+            else await _plan.OnTimer!(_context).ConfigureAwait(false);
             _context.ThrowIfEmitHasFailed();
             if (Save(stored, trigger.Time) && _plan.StateAsResult is { } toResult) _context.Send(toResult(_context.Current), headers: null);
         }

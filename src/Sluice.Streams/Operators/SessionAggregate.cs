@@ -28,9 +28,9 @@ internal sealed class SessionAggregate<TKey, TValue, TSum>(
             sum = Fold.Merge!(sum, session.Value);
 
             // Kafka Streams sends a tombstone even if the bounds stay, except for a session of one instant.
-            if (start != end) Write(item, sum: default, timestamp: session.Time, session.Time, session.Tag);
+            if (start != end) Write(item, sum: default, item.Time, session.Time, session.Tag);
         }
-        Write(item, Fold.Add(sum, item.Value.Value), timestamp: end, end, start);
+        Write(item, Fold.Add(sum, item.Value.Value), item.Time, end, start);
 
         // With the least retention, a session expires one millisecond before it closes.
         return end >= Store.Raw.LiveFrom();

@@ -6,7 +6,8 @@ namespace Sluice.Streams.Operators;
 internal static class StoreAccess
 {
     /// <param name="timestamp">That of the value, or -1 if there is none.</param>
-    public static Maybe<TValue> Find<TKey, TValue>(this Store<TKey, TValue> store, TKey key, out long timestamp, long time = 0, long tag = 0)
+    public static Maybe<TValue> Find<TKey, TValue>(
+        this Store<TKey, TValue> store, TKey key, out long timestamp, long time = 0, long tag = 0)
     {
         bool exists = store.TryGet(key, out Stored<TValue> found, time, tag);
         timestamp = exists ? found.Timestamp : -1;

@@ -27,7 +27,10 @@ internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, Unmatche
 
     public delegate void Sender(bool isLeft, byte[] key, long time, ReadOnlySpan<byte> value);
 
-    public WorkUnit Unit => new(rule.UnmatchedStore, _due.Cell.Time, Convert.ToHexString(_due.Key));
+    public WorkUnit Unit => new(rule.UnmatchedStore, _due.Cell.Time, Convert.ToHexString(_due.Key))
+    {
+        Tag = (2L * UnmatchedList.Count(_due.Cell.Value)) + _due.Cell.Tag,
+    };
 
     public void Add(bool isLeft, ReadOnlySpan<byte> key, long time, ReadOnlySpan<byte> value)
     {
@@ -91,13 +94,15 @@ internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, Unmatche
         return false;
     }
 
-    /// <summary>Returns the time of the entry that follows the first open entries of both sides, if there is one.</summary>
+    /// <summary>Returns the time of the record that follows the first open records of both sides, if there is one.</summary>
     private long? FindTimeAfterBothSides()
     {
         EntryId left = EntryId.FirstAt(ClosedUpTo(Left) + 1), right = EntryId.FirstAt(ClosedUpTo(Right) + 1);
-        if (!Seek(Left, ref left, EventTime.Max, out _) || !Seek(Right, ref right, EventTime.Max, out _)) return null;
-        EntryId later = left.CompareTo(right) > 0 ? left : right;
-        return _store.TrySeek(later.Successor(), long.MaxValue, out RawEntry next) ? next.Cell.Time : null;
+        if (!Seek(Left, ref left, EventTime.Max, out RawEntry firstLeft)) return null;
+        if (!Seek(Right, ref right, EventTime.Max, out RawEntry firstRight)) return null;
+        RawEntry later = left.CompareTo(right) > 0 ? firstLeft : firstRight;
+        if (UnmatchedList.Count(later.Cell.Value) > 1) return later.Cell.Time;
+        return _store.TrySeek(later.Id.Successor(), long.MaxValue, out RawEntry next) ? next.Cell.Time : null;
     }
 
     /// <summary>Stores seek only forward, so this halves the range of times. An empty store awaits a time that never closes.</summary>

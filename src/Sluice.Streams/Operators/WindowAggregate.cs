@@ -21,14 +21,19 @@ internal abstract class WindowAggregate<TKey, TValue, TSum>(
         // Kafka Streams drops tombstones only in sliding windows. The others count them, or give null to the function.
         bool takesTombstone = windows.Kind != WindowKind.Sliding && (fold.IgnoresValues || item.Value.CanBePassed);
         if (!task.Admit(_name, item.Time, item.Key.Exists, item.Value.Exists || takesTombstone)) return;
-        if (!Add(item, windows.ClosedUpTo(_streamTime.Raise(item.Time)))) task.Drop(DropReason.Late, _name, item.Time);
+
+        // If a tool has reset the offsets, only the store still knows which windows have expired.
+        long streamTime = _streamTime.Raise(Math.Max(item.Time, store.MaxTime));
+        if (!Add(item, windows.ClosedUpTo(streamTime))) task.Drop(DropReason.Late, _name, item.Time);
     }
 
     public Maybe<TSum> Find(Windowed<TKey> window, out long timestamp)
     {
         (long time, long tag) = windows.Locate(window);
         timestamp = -1;
-        return time < store.Raw.LiveFrom() ? default : store.Find(window.Key, out timestamp, time, tag);
+        if (time < store.Raw.LiveFrom() || !store.TryGet(window.Key, out Stored<TSum> found, time, tag)) return default;
+        timestamp = ResultTime(time, found.Timestamp);
+        return new(found.Value);
     }
 
     /// <summary>Adds a record to its windows. Returns false if it came too late for at least one.</summary>
@@ -39,6 +44,9 @@ internal abstract class WindowAggregate<TKey, TValue, TSum>(
     {
         Maybe<TSum> old = outlet.NeedsOldValues ? store.Find(item.Key.Value, out _, time, tag) : default;
         store.Set(item.Key.Value, sum, timestamp, time, tag);
-        outlet.Send(new(new(windows.At(item.Key.Value, time, tag)), sum, timestamp, item.Headers, old));
+        outlet.Send(new(new(windows.At(item.Key.Value, time, tag)), sum, ResultTime(time, timestamp), item.Headers, old));
     }
+
+    /// <summary>A result has the time of its window's last record. For a session that is its end, whatever the changelog says.</summary>
+    private long ResultTime(long time, long timestamp) => windows.Kind == WindowKind.Session ? time : timestamp;
 }

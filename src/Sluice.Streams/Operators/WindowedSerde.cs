@@ -8,6 +8,8 @@ internal sealed class WindowedSerde<TKey>(ISerde<TKey> keys, TimeWindows windows
 {
     private readonly bool _hasEnd = windows.Kind == WindowKind.Session;
 
+    public object Inner => keys;
+
     public int WindowBytes => _hasEnd ? 2 * sizeof(long) : sizeof(long);
 
     public void Serialize(Windowed<TKey> data, IBufferWriter<byte> writer, SerializationContext context)

@@ -34,10 +34,11 @@ internal sealed class TaskContext(TaskState state, ITaskOutput output, IServiceP
     /// <summary>The input whose first record is the current unit; null during due work.</summary>
     public TaskInput? Input { get; set; }
 
-    public bool MayRunAhead { get; set; } = true;
+    /// <summary>The work whose unit runs inside of the current one. A failure is then its own.</summary>
+    public IDueWork? Ahead { get; set; }
 
-    /// <summary>True if the current unit contains others, so that its failure may not be its own.</summary>
-    public bool HasRunAhead { get; set; }
+    /// <summary>Such inner units that have failed, and are to be left out when the current unit runs again.</summary>
+    public HashSet<WorkUnit> SkippedAhead { get; } = [];
 
     public Outlet<TKey, TValue> OutletOf<TKey, TValue>(Step<TKey, TValue> step)
     {
@@ -61,13 +62,15 @@ internal sealed class TaskContext(TaskState state, ITaskOutput output, IServiceP
     /// <summary>Does due work in the middle of the current unit, so that results keep the order of time. The rest comes after it.</summary>
     public void RunAhead(IDueWork work)
     {
-        // A thousand handlers that wait could outlast the transaction.
-        if (!MayRunAhead || Handlers.Count > 0) return;
+        // Handlers run later, when a failure could no longer be traced to its inner unit.
+        if (Handlers.Count > 0) return;
+        IDueWork? outer = Ahead;
         for (int count = 0; count < MaxUnitsAhead && work.FindDue(); count++)
         {
-            HasRunAhead = true;
+            Ahead = work;
             work.Remove();
-            work.Run();
+            if (SkippedAhead.Count == 0 || !SkippedAhead.Contains(work.Unit)) work.Run();
         }
+        Ahead = outer;
     }
 }

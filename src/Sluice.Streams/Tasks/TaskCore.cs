@@ -55,11 +55,11 @@ internal sealed class TaskCore
                 _output.Finished(exception);
                 if (exception is StateException) throw;
                 UndoUnit(exception);
-                continue;
+                break;
             }
             _output.Finished(exception: null);
             _task.Input?.RemoveHead();
-            _task.MayRunAhead = true;
+            _task.SkippedAhead.Clear();
             completed++;
             if (_output.ShouldYield) break;
         }
@@ -73,14 +73,16 @@ internal sealed class TaskCore
     public void Skip()
     {
         if (Failure is null) throw new InvalidOperationException("No unit of the task has failed.");
+        if (_task.Ahead is not null) _task.SkippedAhead.Add(Failure.Unit);
+        else if (_work is not null) _work.Remove();
+        else _task.Input!.RemoveHead();
         Failure = null;
-        _task.Input?.RemoveHead();
-        _work?.Remove();
     }
 
     private bool ChooseUnit()
     {
         _task.Input = null;
+        _task.Ahead = null;
         _work = null;
         if (ChooseWork(_task.EventTimeWork)) return true;
 
@@ -154,7 +156,6 @@ internal sealed class TaskCore
     {
         _task.State.BeginRecord();
         _task.Marks.Save();
-        _task.HasRunAhead = false;
         if (_task.Input is { } input)
         {
             _output.Started(input, input.Head);
@@ -173,13 +174,10 @@ internal sealed class TaskCore
         _task.Input?.ForgetHead();
         foreach (IHandlerCalls calls in _task.Handlers) calls.Clear();
         foreach (IDueWork work in _task.EventTimeWork) work.Rewind();
-
-        // Running the units one by one shows which of them fails.
-        if (_task.HasRunAhead) _task.MayRunAhead = false;
-        else Fail(exception);
+        Fail(exception);
     }
 
-    private void Fail(Exception exception) => Failure = _task.Input is { } input
+    private void Fail(Exception exception) => Failure = _task is { Ahead: null, Input: { } input }
         ? new(new(input.Topic, input.Head.Offset, Key: null), exception, input.Head, input.Source.Unreadable, input.Source.Deserializer)
-        : new(_work!.Unit, exception, Record: null, Unreadable: null, Deserializer: null);
+        : new((_task.Ahead ?? _work)!.Unit, exception, Record: null, Unreadable: null, Deserializer: null);
 }

@@ -11,7 +11,7 @@ internal sealed class TaskInput(string topic, ISource source, TaskMarks marks)
 
     public int Count => _records.Count;
 
-    /// <summary>True while the partition has records that were not added yet. The task then waits for them if this input is empty.</summary>
+    /// <summary>True while the partition has records that were not added yet. The task waits for them if this input is empty.</summary>
     public bool HasLag { get; set; }
 
     /// <summary>The offset to commit, or -1 if none is known. While the input is empty, it may be raised to pass markers.</summary>

@@ -4,4 +4,8 @@ namespace Sluice.Streams.Tasks;
 /// <param name="Source">The record's topic, or else the store's name.</param>
 /// <param name="Position">The record's offset, or else the time.</param>
 /// <param name="Key">Null for a record, or else the key's bytes in hexadecimal.</param>
-internal readonly record struct WorkUnit(string Source, long Position, string? Key);
+internal readonly record struct WorkUnit(string Source, long Position, string? Key)
+{
+    /// <summary>Tells apart the units of a store that have the same time and key.</summary>
+    public long Tag { get; init; }
+}

@@ -7,7 +7,8 @@ namespace Sluice.Streams.Topologies;
 /// <summary>The results of a step, with what later steps must know about them.</summary>
 /// <param name="KeySerde">Null for the registry's, which is asked only if needed: types between two steps may have no serde.</param>
 /// <param name="IsRekeyed">True if the keys may have changed since the records were read from a topic.</param>
-internal sealed record Flow<TKey, TValue>(Step<TKey, TValue> Step, ISerde<TKey>? KeySerde, ISerde<TValue>? ValueSerde, bool IsRekeyed = false)
+internal sealed record Flow<TKey, TValue>(
+    Step<TKey, TValue> Step, ISerde<TKey>? KeySerde, ISerde<TValue>? ValueSerde, bool IsRekeyed = false)
 {
     public StepGraph Graph => Step.Graph;
 

@@ -11,6 +11,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
 
     private readonly List<Step> _steps = [];
     private readonly List<string> _sources = [];
+    private readonly Dictionary<string, int> _windowBytes = [];
     private readonly List<string> _outputs = [];
     private readonly List<RepartitionTopic> _repartitions = [];
     private readonly List<IReadOnlySet<string>> _keyed = [];
@@ -60,6 +61,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
                 $"{application} reads {topic} twice, with different types, serdes or times. Read it once, and use that stream twice.");
         }
         _sources.Add(topic);
+        _windowBytes[topic] = (keys as IWindowedSerde)?.WindowBytes ?? 0;
         return Add(new Step<TKey, TValue>(this, new HashSet<string> { topic }, (task, outlet) =>
             task.Sources[topic] = new Source<TKey, TValue>(topic, keys, values, findTime, outlet)));
     }
@@ -128,7 +130,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     {
         Step[] steps = [.. _steps.Where(step => topics.Overlaps(step.Sources))];
         IEnumerable<SourceTopic> sources = _sources.Where(topics.Contains).OrderByDescending(LookedUpTopics.Contains)
-            .Select(topic => new SourceTopic(topic, IsRepartition(topic), _keyed.Exists(group => group.Contains(topic))));
+            .Select(topic => new SourceTopic(topic, IsRepartition(topic), _keyed.Exists(set => set.Contains(topic)), _windowBytes[topic]));
         var part = new Subtopology([.. sources], [.. steps.SelectMany(step => step.Stores)], steps);
         if (part.Stores.Count <= TaskMarks.MaxStores) return part;
         throw new InvalidOperationException(

@@ -34,12 +34,12 @@ public sealed class JoinTests
     public async Task A_failure_of_an_unmatched_record_is_not_blamed_on_the_record_that_has_closed_its_window()
     {
         TopologyDriver driver = LeftJoin(failsFor: "b2");
-        driver.AddWords("left", "a1 b2 c3 y50 z100");
+        driver.AddWords("left", "a1 b02 b2 b002 c3 y50 z100");
         await driver.RunAsync();
-        Assert.Equal(new WorkUnit("join-left-shared-join-store", 2000, "62"), driver.Core.Failure?.Unit);
+        Assert.True(driver.Core.Failure is { Record: null, Unit: ("join-left-shared-join-store", 2000, "62") });
         driver.Core.Skip();
         await driver.RunAsync();
-        Assert.Equal("a1+ c3+ y50+", driver.Text("out"));
+        Assert.Equal("a1+ b02+ b002+ c3+ y50+", driver.Text("out"));
     }
 
     [Fact]

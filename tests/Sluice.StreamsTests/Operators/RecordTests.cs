@@ -55,6 +55,23 @@ public sealed class RecordTests
     }
 
     [Fact]
+    public async Task A_serializer_replaces_the_schema_header_only_in_its_own_output()
+    {
+        var driver = new TopologyDriver(streams =>
+        {
+            var input = streams.From<string, byte[]>("in");
+            input.Select(bytes => (int)bytes[0]).To("out", valueSerde: new OneByte("__value_schema_id"));
+            input.To("copy");
+        });
+        driver.Add(new("in", null, [1], 0) { Headers = new Headers().Add("__value_schema_id", "old") });
+        driver.Add(new("in", null, [2], 0));
+        driver.Add(new("in", null, [3], 0));
+        await driver.RunAsync();
+        Assert.Equal(["1", "2", "3"], driver["out"].Select(record => record.Headers.Single().GetString()));
+        Assert.Equal(["old"], driver["copy"].SelectMany(record => record.Headers).Select(header => header.GetString()));
+    }
+
+    [Fact]
     public async Task Wrong_bytes_and_impossible_times_are_bad_records_and_a_tombstone_has_the_time_of_its_partition()
     {
         var driver = new TopologyDriver(streams => streams.From<int, long>("in", DateTimeOffset.FromUnixTimeMilliseconds).To("out"));
@@ -78,27 +95,30 @@ public sealed class RecordTests
         var output = new CountingOutput();
         var core = new TaskCore(part, state, output, new ServiceCollection().BuildServiceProvider(), TimeProvider.System);
         byte[] zero = new byte[4];
-        long least = long.MaxValue;
+        long allocated = long.MaxValue;
 
         // Until the JIT has optimized generic code, that can box a value to compare it with null.
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (least > 1000 && !patience.IsCancellationRequested)
+        for (int round = 0; round < 2000 && allocated > 1000; round++)
         {
             for (int index = 0; index < 1000; index++) core.Inputs[0].Add(new(index, index, zero, zero, Headers.Empty));
             long before = GC.GetAllocatedBytesForCurrentThread();
             await core.RunAsync(1000, CancellationToken.None);
-            least = GC.GetAllocatedBytesForCurrentThread() - before;
+            allocated = GC.GetAllocatedBytesForCurrentThread() - before;
             await Task.Delay(50);
         }
-        Assert.InRange(least, 0, 1000);
+        Assert.InRange(allocated, 0, 1000);
         Assert.InRange(output.Count, 1000, int.MaxValue);
     }
 
     private sealed record Route(List<string> Stops);
 
-    private sealed class OneByte : ISerde<int>
+    private sealed class OneByte(string? header = null) : ISerde<int>
     {
-        public void Serialize(int data, IBufferWriter<byte> writer, SerializationContext context) => writer.Write([(byte)data]);
+        public void Serialize(int data, IBufferWriter<byte> writer, SerializationContext context)
+        {
+            writer.Write([(byte)data]);
+            if (header is not null) context.Headers!.Add(header, $"{data}");
+        }
 
         public int Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context) => data[0];
     }

@@ -65,7 +65,7 @@ public sealed class WindowTests
     [Fact]
     public async Task A_windowed_key_is_read_back_from_its_topic()
     {
-        foreach ((TimeWindows windows, int start, int end) in new[] { (TimeWindows.Tumbling(Ten), 10, 20), (TimeWindows.Session(Ten), 11, 13) })
+        foreach (var (windows, start, end) in new[] { (TimeWindows.Tumbling(Ten), 10, 20), (TimeWindows.Session(Ten), 11, 13) })
         {
             byte[]? key = (await CountAsync(windows, "a11 a13 z99"))["out"].Single().Key;
             Assert.Equal(

@@ -14,7 +14,7 @@ public sealed class OracleTests(ITestOutputHelper log)
         ApacheKafka.Require();
         Installed.Require("javac");
         Assert.SkipUnless(ApacheKafka.Release.StartsWith("4.4", StringComparison.Ordinal), "The oracle uses internals of Kafka 4.4.");
-        OracleCase[] cases = [.. Enumerable.Range(Setting("SEED", 1), Setting("ROUNDS", 12)).Select(seed => new OracleCase(seed))];
+        OracleCase[] cases = [.. Enumerable.Range(Setting("SEED", 100), Setting("ROUNDS", 12)).Select(seed => new OracleCase(seed))];
         using var folder = new TemporaryDirectory();
         using StreamReader results = RunKafkaStreams(cases, folder.Path);
         Assert.Equal("case", results.ReadLine());
@@ -40,7 +40,7 @@ public sealed class OracleTests(ITestOutputHelper log)
         string inputs = Path.Combine(folder, "inputs"), results = Path.Combine(folder, "results");
         File.WriteAllLines(inputs, cases.Select(input => $"{input}\n{string.Join('\n', input.Records)}"));
         SluiceProgram.Succeed(
-            "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", Path.Combine(ApacheKafka.Home!, "libs", "*"),
+            "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", Path.Combine(ApacheKafka.Libraries, "*"),
             Repository.PathOf("tests/Sluice.StreamsTests/Oracle/StreamsOracle.java"), inputs, results);
         return File.OpenText(results);
     }
@@ -83,14 +83,20 @@ public sealed class OracleTests(ITestOutputHelper log)
         if (Is("this-join-store-changelog") || Is("other-join-store-changelog"))
             return Sorted(records.Select(record => record with { Key = record.Key![..^sizeof(int)] }));
 
-        // Sluice writes a changed entry once for each commit. Java's suppress can send a window again in its last millisecond.
-        if (Is("-changelog") || (Is("-final") && input.Retention == 0))
-            return Sorted(records.GroupBy(record => LoggedRecord.Hex(record.Key), (_, versions) => versions.Last()));
+        // Sluice writes a changed entry once for each commit.
+        if (Is("-changelog")) return Compacted(records);
+
+        // Java's suppress sends a sliding window or session in its last open millisecond, and again if it changes then.
+        // So it can also send the window of the last record, which never closes.
+        if (Is("-final") && input.Retention == 0) return Compacted(records.Where(record => record.Time < input.Records[^1].Time));
 
         // Sessions with the same end close in no particular order.
         return Is("session-final") ? Sorted(records) : records.Select(record => record.ToString());
 
         bool Is(string suffix) => topic.EndsWith(suffix, StringComparison.Ordinal);
+
+        static IEnumerable<string> Compacted(IEnumerable<LoggedRecord> records) =>
+            Sorted(records.GroupBy(record => LoggedRecord.Hex(record.Key), (_, versions) => versions.Last()));
 
         static IEnumerable<string> Sorted(IEnumerable<LoggedRecord> records) =>
             records.Where(record => record.Value is not null).Select(record => record.ToString()).Order(StringComparer.Ordinal);
