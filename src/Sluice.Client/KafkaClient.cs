@@ -83,6 +83,11 @@ public sealed class KafkaClient : IAsyncDisposable, IDisposable
         string host, int port, ApiKey api, short version, byte[] request, CancellationToken cancellationToken = default) =>
         new RawRequest(api, version, request).SendAsync(_runtime, _connections, host, port, cancellationToken);
 
+    /// <summary>Returns the number of partitions of a topic, for choosing one. It finds or creates the topic as a producer does.</summary>
+    /// <exception cref="KafkaException">The topic can't be used, or doesn't appear within <c>default.api.timeout.ms</c>.</exception>
+    public ValueTask<int> CountPartitionsAsync(string topic, CancellationToken cancellationToken = default) =>
+        _metadata.CountPartitionsAsync(topic, cancellationToken);
+
     /// <summary>Adds addresses that are tried after those of <c>bootstrap.servers</c>, and are written like them.</summary>
     /// <exception cref="ConfigException">An address is malformed.</exception>
     public void AddBootstrapServers(string addresses)

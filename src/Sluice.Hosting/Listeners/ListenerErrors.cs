@@ -16,20 +16,7 @@ internal static class ListenerErrors
 
     /// <summary>The consumer's own message gives advice for loops, which doesn't apply to a listener.</summary>
     public static DeserializationException Undecodable(DeserializationException failure) =>
-        Undecodable(failure.Position!.Value, failure.Component, failure.Record, failure.InnerException!, failure.IsRetriable);
-
-    public static DeserializationException Undecodable(
-        TopicPartitionOffset position, MessageComponentType component, RawRecord record, Exception cause, bool passes)
-    {
-        string part = component == MessageComponentType.Key ? "key" : "value";
-        string reason = $"The {part} of {position} can't be read: {cause.Message}";
-        return new DeserializationException(new Error(ErrorCode.InvalidRecord, "SLU3005", reason, passes), cause)
-        {
-            Position = position,
-            Record = record,
-            Component = component,
-        };
-    }
+        BadRecords.Undecodable(failure.Position!.Value, failure.Component, failure.Record, failure.InnerException!, failure.IsRetriable);
 
     /// <param name="name">What the record calls its type, or nothing. Anybody may have written it.</param>
     public static KafkaException UnknownEvent(ReadOnlySpan<byte> name, IEnumerable<string> headers)

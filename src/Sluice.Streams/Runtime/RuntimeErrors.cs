@@ -1,0 +1,65 @@
+namespace Sluice.Streams.Runtime;
+
+/// <summary>The errors of a running application.</summary>
+internal static class RuntimeErrors
+{
+    private const string StartOver = "To compute all state again from the inputs, give the application a new id.";
+
+    public static StreamsFailedException NotCopartitioned(Exception cause) => Fail(ErrorCode.InvalidPartitions, "SLU5300", cause.Message);
+
+    public static StreamsFailedException PartitionsChanged(string topic, int has, int needs) => Fail(
+        ErrorCode.InvalidPartitions,
+        "SLU5301",
+        $"The internal topic {topic} has {has} partitions, but the topics that feed it now need {needs}. Keys would not find their state. "
+        + $"{StartOver} To keep the state, call Repartition(\"name\", {has}) on the input whose number of partitions has changed.");
+
+    public static StreamsFailedException WrongSetting(string topic, string name, string? has, string needs) => Fail(
+        ErrorCode.InvalidConfig,
+        "SLU5302",
+        $"The internal topic {topic} has {name}={has}, with which it would lose records or their times. Set {name}={needs} for it.");
+
+    public static StreamsFailedException ChangelogLost(string application, string changelog, string evidence) => Fail(
+        ErrorCode.OffsetOutOfRange,
+        "SLU5303",
+        $"The changelog {changelog} {evidence}, so committed state is missing. Restore the topic if you can. {StartOver} "
+        + $"To go on without the missing state, stop all instances, and reset the offsets of the group {application} to where they are.");
+
+    public static StreamsFailedException TopicDeleted(string topic) => Fail(
+        ErrorCode.UnknownTopicOrPartition,
+        "SLU5304",
+        $"The topic {topic} was deleted while the application ran, and its records are lost. Restore it if you can. {StartOver}");
+
+    public static StreamsFailedException NoOffset(TopicPartition partition, string problem) => Fail(
+        ErrorCode.OffsetOutOfRange,
+        "SLU5305",
+        $"The application can't go on in {partition}: {problem}. Reset the offset of its group to where it should go on. {StartOver}");
+
+    public static StreamsFailedException RecordStopsHost(string unit, Exception cause) => new(
+        new Error(ErrorCode.InvalidRecord, "SLU5306", $"{unit} has failed, and Retry:WhenExhausted is StopHost.", IsFatal: true), cause);
+
+    public static KafkaException TopicMissing(string topic, string remedy) =>
+        new(new Error(ErrorCode.UnknownTopicOrPartition, "SLU5307", $"The topic {topic} doesn't exist. {remedy}", IsRetriable: true));
+
+    public static KafkaException TooLarge(string topic, long bytes, int limit) => new(new Error(
+        ErrorCode.MessageTooLarge,
+        "SLU5308",
+        $"A record for {topic} has {bytes} bytes, which don't fit into max.request.size={limit}. Make it smaller, or raise "
+        + "Producer:MaxRequestSize of the application and max.message.bytes of the topic."));
+
+    public static KafkaException NoMember() =>
+        new(new Error(ErrorCode.UnknownMemberId, "SLU5309", "The instance is no longer a member of its group.", IsRetriable: true));
+
+    public static StateUnavailableException Unavailable(string store, StateLocation? location)
+    {
+        string reason = location switch
+        {
+            null => $"This instance doesn't know where the state {store} is, because it is not in its group. Try again.",
+            { IsLocal: true } => $"Partition {location.Partition} of the state {store} is being restored. Try again.",
+            { Endpoint: null } => $"Partition {location.Partition} of the state {store} is on another instance, which has no Endpoint.",
+            _ => $"Partition {location.Partition} of the state {store} is on the instance {location.Endpoint}. Ask there.",
+        };
+        return new(new Error(ErrorCode.NotLeaderOrFollower, "SLU5310", reason, IsRetriable: location?.IsLocal != false), location);
+    }
+
+    private static StreamsFailedException Fail(ErrorCode code, string id, string reason) => new(new Error(code, id, reason, IsFatal: true));
+}

@@ -1,0 +1,54 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Hosting;
+using Sluice.Producing;
+using Sluice.Streams.Assignment;
+using Sluice.Streams.Topologies;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>What all parts of an instance share.</summary>
+internal sealed record StreamsContext(
+    Topology Topology,
+    StreamsOptions Options,
+    KafkaClient Client,
+    ISluiceHost Host,
+    IServiceProvider Services,
+    TimeProvider Time,
+    ILogger Log)
+{
+    private readonly long _start = Time.GetTimestamp();
+    private readonly Partitioner _partitioner = Options.Producer.Partitioner ?? Partitioner.Murmur2Random;
+
+    /// <summary>Uncommitted work of this size is committed early. Fetched records may take as much again.</summary>
+    public static long MaxPendingBytes { get; } = Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32, 1 << 20, 16 << 20);
+
+    public string Id => Topology.ApplicationId;
+
+    public TimeSpan Now => Time.GetElapsedTime(_start);
+
+    public StreamsAssignor Assignor { get; } = new();
+
+    public InstanceTally Tally { get; } = new(Log, Time);
+
+    /// <summary>The counts of the input and repartition topics. It is empty until they are verified, and only ever replaced.</summary>
+    public IReadOnlyDictionary<string, int> PartitionCounts { get; set; } = new Dictionary<string, int>();
+
+    /// <summary>Is canceled when the host begins to stop, after which a handler's services may fail.</summary>
+    public CancellationToken HostStopping { get; init; }
+
+    /// <summary>Returns how long to wait after so many failures in a row for which no record is to blame.</summary>
+    public static TimeSpan Backoff(int failures) => TimeSpan.FromMilliseconds(Math.Min(Math.ScaleB(25, failures), 5000));
+
+    public TopicPartition[] FindInputs(Subtopology part, int partition) =>
+        [.. from source in part.Sources where partition < PartitionCounts[source.Name] select new TopicPartition(source.Name, partition)];
+
+    /// <summary>The partitioner of librdkafka gives an empty key no partition, but its state needs one.</summary>
+    public int FindPartition(ReadOnlySpan<byte> key, int count) => Math.Max(0, KeyPartition.Find(_partitioner, key, count));
+
+    /// <summary>Logs a failure after which the instance goes on.</summary>
+    public void OnTrouble(string action, Exception failure)
+    {
+        Tally.LastError = failure;
+        Log.ActionHasFailed(Id, action, failure.Message);
+    }
+}

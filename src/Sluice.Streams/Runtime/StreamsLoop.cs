@@ -1,0 +1,222 @@
+using Sluice.Streams.State;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>
+/// The one loop of an instance: read, let each task work, commit. The consumer calls back only while it is read, so partitions never come
+/// or go during work or during a commit.
+/// </summary>
+internal sealed class StreamsLoop : IAsyncDisposable
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Only records end the consumer's wait. A restore that ends, or an empty fetch, is noticed after this time.</summary>
+    private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(10);
+
+    private readonly StreamsContext _context;
+    private readonly RawConsumer _consumer;
+    private readonly TransactionWriter _writer;
+    private readonly Upkeep _upkeep;
+    private readonly CancellationToken _aborting;
+    private readonly RawResult[] _records = new RawResult[1024];
+    private TimeSpan _commitDue;
+    private TimeSpan _tickDue;
+    private int _failures; // in a row
+    private bool _hasEnded;
+
+    /// <param name="aborting">Cancels handlers and commits.</param>
+    public StreamsLoop(StreamsContext context, InternalTopics topics, StateFolder folder, CancellationToken aborting)
+    {
+        (_context, _aborting) = (context, aborting);
+        _consumer = ClientSetup.CreateConsumer(context, OnAssigned, OnRemovedAsync);
+        _writer = new TransactionWriter(context, _consumer, folder.Id);
+        Tasks = new TaskSet(context, _consumer, folder);
+        _upkeep = new Upkeep(context, topics, folder, Tasks);
+        Watch = new LoopWatch(context, Tasks, _upkeep, folder);
+    }
+
+    public TaskSet Tasks { get; }
+
+    public LoopWatch Watch { get; }
+
+    /// <summary>Runs until the token is canceled, and commits what is done by then.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        Tasks.JoinIfNeeded();
+        TimeSpan wait = TimeSpan.Zero;
+        try
+        {
+            while (true)
+            {
+                await ReadAsync(wait, stopping).ConfigureAwait(false);
+                Tasks.Advance();
+                long turn = Watch.BeginTurn();
+                bool hasWorked = await WorkAsync(stopping).ConfigureAwait(false);
+                if (_context.Now >= _tickDue) OnTick(stopping);
+                wait = hasWorked ? TimeSpan.Zero : Rest(turn);
+            }
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested && !_aborting.IsCancellationRequested)
+        {
+            await CommitAsync().ConfigureAwait(false);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _hasEnded = true;
+        Task saving = Tasks.DisposeAsync().AsTask();
+        await _writer.DisposeAsync().ConfigureAwait(false);
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(3), _context.Time);
+        await _consumer.CloseAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await saving.ConfigureAwait(false);
+    }
+
+    private void OnAssigned(IReadOnlyList<TopicPartition> partitions)
+    {
+        if (!_hasEnded) Tasks.OnAssigned(partitions);
+    }
+
+    private async Task OnRemovedAsync(IReadOnlyList<TopicPartition> partitions, bool isLost)
+    {
+        if (_hasEnded) return;
+        if (!isLost) await CommitAsync().ConfigureAwait(false);
+        Tasks.OnRemoved(partitions, isLost);
+    }
+
+    private async ValueTask ReadAsync(TimeSpan wait, CancellationToken stopping)
+    {
+        try
+        {
+            // Until a new producer has settled the last transaction, the offsets of its tasks are not stable.
+            if (!_writer.IsOpen) await _writer.OpenAsync(stopping).ConfigureAwait(false);
+            int count = await _consumer.ConsumeManyAsync(_records, wait, stopping).ConfigureAwait(false);
+            _failures = 0;
+            if (count == 0) return;
+            TopicPartition id = _records[0].TopicPartition;
+            TaskRun run = Tasks.Find(id)?.Run ?? throw new InvalidOperationException($"{id} was read although its task doesn't run.");
+            run.Feeds.First(feed => feed.Id == id).Add(_records.AsSpan(0, count));
+        }
+        catch (ConsumeException failure) when (failure.Position is { } position && Tasks.Find(position.TopicPartition) is { } task)
+        {
+            await CommitAsync().ConfigureAwait(false);
+            Restart(task, $"read {position.TopicPartition}", failure);
+        }
+        catch (KafkaException failure) when (failure is { IsFatal: false } or ProducerFencedException)
+        {
+            Watch.OnTrouble(_writer.IsOpen ? "read" : "begin transactions", failure);
+            _upkeep.Hurry();
+            await Task.Delay(StreamsContext.Backoff(_failures++), _context.Time, stopping).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask<bool> WorkAsync(CancellationToken stopping)
+    {
+        bool hasWorked = false;
+        long pendingBytes = 0;
+        foreach (StreamTask task in Tasks.All)
+        {
+            stopping.ThrowIfCancellationRequested();
+            if (task.Run is not { } run) continue;
+            try
+            {
+                hasWorked |= await run.WorkAsync(_aborting).ConfigureAwait(false);
+                pendingBytes += run.Output.PendingBytes;
+            }
+            catch (StateException failure)
+            {
+                Restart(task, $"use the state of {task.Name}", failure);
+            }
+            catch (StreamsFailedException)
+            {
+                await CommitAsync().ConfigureAwait(false); // The next start begins with the record that stops the host.
+                throw;
+            }
+            if (pendingBytes <= StreamsContext.MaxPendingBytes) continue;
+            await CommitAsync().ConfigureAwait(false);
+            pendingBytes = 0;
+        }
+        if (_context.Now >= _commitDue || (Watch.IsAwaited && !hasWorked)) await CommitAsync().ConfigureAwait(false);
+        return hasWorked;
+    }
+
+    /// <summary>Ends a turn without work, and returns how long to wait for records.</summary>
+    private TimeSpan Rest(long turn)
+    {
+        (TimeSpan wait, bool isIdle) = (Watch.IsAwaited || !Tasks.IsComplete ? ShortWait : Tick, Tasks.IsComplete);
+        foreach (StreamTask task in Tasks.All)
+        {
+            if (!task.IsActive) continue;
+            if (task.Run is { IsAtEnd: true, NeedsCommit: false }) task.OnProgress();
+            else isIdle = false;
+            if (task.Run is null or { NeedsCommit: true } or { HasRecords: true, Failures.IsBlocked: false }) wait = ShortWait;
+        }
+        if (isIdle) Watch.OnIdle(turn);
+        return wait;
+    }
+
+    private void OnTick(CancellationToken stopping)
+    {
+        _tickDue = _context.Now + Tick;
+        foreach (StreamTask task in Tasks.All)
+        {
+            if (task.Run is { NeedsCommit: false }) TryUseState(task, task.State.Maintain);
+        }
+        _upkeep.Advance(stopping);
+        Tasks.JoinIfNeeded();
+        Watch.OnTick();
+    }
+
+    private async Task CommitAsync()
+    {
+        List<TaskRun> runs = [];
+        foreach (StreamTask task in Tasks.All)
+        {
+            if (task.Run is { NeedsCommit: true } run && TryUseState(task, () => task.State.WriteChanges(run.Output))) runs.Add(run);
+        }
+
+        // A record that a broker refuses every time must not take the other tasks with it.
+        foreach (var together in runs.GroupBy(static run => run.Owner.Problem is null ? null : run))
+            await CommitAsync([.. together]).ConfigureAwait(false);
+    }
+
+    private async Task CommitAsync(TaskRun[] runs)
+    {
+        try
+        {
+            await _writer.CommitAsync(runs, _aborting).ConfigureAwait(false);
+            foreach (TaskRun run in runs) TryUseState(run.Owner, run.OnCommitted);
+            _context.Tally.Counts[Counter.Commits]++;
+        }
+        catch (KafkaException failure) when (failure is not StreamsFailedException)
+        {
+            // Aborted, fenced or unknown: the cluster knows what counts, and the tasks will ask it.
+            foreach (TaskRun run in runs) run.Owner.Restart(failure);
+            _context.OnTrouble("commit", failure);
+            _context.Tally.Counts[Counter.Aborts]++;
+            _upkeep.Hurry();
+        }
+        _commitDue = _context.Now + _context.Options.CommitInterval;
+    }
+
+    private bool TryUseState(StreamTask task, Action use)
+    {
+        try
+        {
+            use();
+            return true;
+        }
+        catch (Exception failure) when (failure is StateException or KafkaException)
+        {
+            Restart(task, $"store the state of {task.Name}", failure);
+            return false;
+        }
+    }
+
+    private void Restart(StreamTask task, string action, Exception failure)
+    {
+        _context.OnTrouble(action, failure);
+        task.Restart(failure);
+        _upkeep.Hurry();
+    }
+}

@@ -1,0 +1,148 @@
+using System.Diagnostics;
+using Sluice.Streams.Hosting;
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+using Sluice.Telemetry;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>Collects what leaves a task until the commit, and takes back the part of a unit that fails.</summary>
+internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, StreamTask task) : ITaskOutput, IChangelogWriter
+{
+    /// <summary>After this time, the other tasks, the group and the commit have their turn.</summary>
+    private const int SliceMs = 20;
+
+    /// <summary>The headers of a batch and of a record take at most this.</summary>
+    private const int FramingBytes = 100;
+
+    private readonly int _maxRecordBytes = context.Options.Producer.MaxRequestSize ?? (1 << 20);
+    private readonly List<DroppedRecord> _drops = []; // of the current unit
+    private TaskInput? _input; // of the last record
+    private int _keyedPartitions; // of that input, or 0 if its keys may be anywhere
+    private long _offset; // of the current unit, or -1 if that is no record
+    private bool _isMisplaced;
+    private int _recordsBefore;
+    private long _sliceEndMs;
+    private long? _startedAt;
+    private Activity? _span;
+
+    /// <summary>Results, records for repartition topics, and dead letters.</summary>
+    public OutputBuffer Records { get; } = new();
+
+    /// <summary>The records for changelogs, one store after another. They are here only during a commit.</summary>
+    public OutputBuffer Changes { get; } = new();
+
+    public TaskTally Tally { get; } = new(context, task.Name);
+
+    public long PendingBytes => Records.Bytes + task.State.PendingBytes;
+
+    /// <summary>It is asked for each record, so it reads the coarse clock, which is the cheapest.</summary>
+    public bool ShouldYield => Environment.TickCount64 >= _sliceEndMs || Records.Bytes > StreamsContext.MaxPendingBytes;
+
+    public void BeginSlice() => _sliceEndMs = Environment.TickCount64 + SliceMs;
+
+    public void Send(in OutputRecord record)
+    {
+        ThrowIfTooLarge(record);
+        if (_span is null) Records.Add(record);
+        else Records.Add(record with { Headers = TraceContext.Add(record.Headers, _span)! });
+    }
+
+    public void Write(TopicPartition changelog, ReadOnlyMemory<byte> key, byte[]? value, long timestamp)
+    {
+        ReadOnlyMemory<byte>? bytes = null;
+        if (value is not null) bytes = value;
+        var record = new OutputRecord(changelog.Topic, key, bytes, timestamp, Headers.Empty, WindowBytes: 0);
+        ThrowIfTooLarge(record);
+        Changes.Add(record);
+    }
+
+    public void Dropped(in DroppedRecord record) => _drops.Add(record);
+
+    public void StartedWork() => (_recordsBefore, _offset, _isMisplaced) = (Records.Count, -1, false);
+
+    public void Started(TaskInput input, in InputRecord record)
+    {
+        if (input != _input) SwitchTo(input);
+        (_recordsBefore, _offset) = (Records.Count, record.Offset);
+        _isMisplaced = _keyedPartitions > 1 && record.Key is { } key && context.FindPartition(key.Span, _keyedPartitions) != task.Partition;
+        if (StreamsTelemetry.ObservesRecords) BeginObserving(record);
+    }
+
+    public void Finished(Exception? exception)
+    {
+        if (exception is not null)
+        {
+            Records.Truncate(_recordsBefore);
+        }
+        else
+        {
+            if (_offset >= 0) Tally.Counts[Counter.Processed]++;
+            if (_isMisplaced) Tally.OnMisplaced(new TopicPartitionOffset(_input!.Topic, task.Partition, _offset));
+            for (int i = 0; i < _drops.Count; i++) Tally.OnDropped(_drops[i]);
+        }
+        _drops.Clear();
+        if (_startedAt is { } startedAt) EndObserving(startedAt, exception);
+    }
+
+    public void OnCommitted()
+    {
+        Records.Clear();
+        Changes.Clear();
+        Tally.OnCommitted();
+    }
+
+    private void SwitchTo(TaskInput input)
+    {
+        (_input, _keyedPartitions) = (input, 0);
+        for (int i = 0; i < task.Part.Sources.Count; i++)
+        {
+            if (task.Part.Sources[i] is { IsKeyed: true, IsRepartition: false } source && source.Name == input.Topic)
+                _keyedPartitions = context.PartitionCounts[input.Topic];
+        }
+    }
+
+    /// <summary>Here, it is the failure of one record. In the producer, it would abort the transaction of all tasks for ever.</summary>
+    private void ThrowIfTooLarge(in OutputRecord record)
+    {
+        long bytes = (long)FramingBytes + (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
+        if (bytes > _maxRecordBytes) throw RuntimeErrors.TooLarge(record.Topic, bytes, _maxRecordBytes);
+    }
+
+    // An observer's exception must not count as a failure of the record.
+#pragma warning disable CA1031
+    private void BeginObserving(in InputRecord record)
+    {
+        _startedAt = context.Time.GetTimestamp();
+        try
+        {
+            _span = consumer.StartProcessing(new RawResult
+            {
+                Topic = _input!.Topic,
+                Partition = task.Partition,
+                Offset = record.Offset,
+                Headers = record.Headers,
+                IsTombstone = record.Value is null,
+            });
+        }
+        catch (Exception failure)
+        {
+            context.OnTrouble("start a span", failure);
+        }
+    }
+
+    private void EndObserving(long startedAt, Exception? exception)
+    {
+        Activity? span = _span;
+        (_span, _startedAt) = (null, null);
+        try
+        {
+            StreamsTelemetry.OnProcessed(context.Id, _input!.Topic, span, context.Time.GetElapsedTime(startedAt), exception);
+        }
+        catch (Exception failure)
+        {
+            context.OnTrouble("report a span or a duration", failure);
+        }
+    }
+#pragma warning restore CA1031
+}

@@ -1,0 +1,97 @@
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>A task from one start to the next. All that it has not committed goes with this object.</summary>
+internal sealed class TaskRun
+{
+    private readonly StreamsContext _context;
+    private readonly TaskCore _core;
+    private readonly Dictionary<string, long> _lastWritten = []; // by changelog
+    private bool _hasWorked; // since the last commit
+
+    public TaskRun(StreamsContext context, RawConsumer consumer, StreamTask task, TaskStart start)
+    {
+        (_context, Owner) = (context, task);
+        Output = new TaskOutput(context, consumer, task);
+        _core = new TaskCore(task.Part, task.State, Output, context.Services, context.Time);
+        Failures = new FailedUnits(context, task, _core, Output);
+        Feeds =
+        [
+            .. from offset in start.Offsets
+               join input in _core.Inputs on offset.Topic equals input.Topic
+               select new InputFeed(consumer, input, offset, isInternal: !context.Topology.InputTopics.Contains(input.Topic)),
+        ];
+        Output.Tally.Counts[Counter.OutOfRange] = start.Deleted;
+        _hasWorked = !start.IsCommitted;
+    }
+
+    public StreamTask Owner { get; }
+
+    public InputFeed[] Feeds { get; }
+
+    public TaskOutput Output { get; }
+
+    public FailedUnits Failures { get; }
+
+    public bool NeedsCommit => _hasWorked || Array.Exists(Feeds, static feed => feed.Input.NextOffset != feed.Committed);
+
+    /// <summary>True if records wait, for example until another input is known to be at its end.</summary>
+    public bool HasRecords => Array.Exists(Feeds, static feed => feed.Input.Count > 0);
+
+    public bool IsAtEnd => _core.Failure is null && Array.TrueForAll(Feeds, static feed => feed.Input is { Count: 0, HasLag: false });
+
+    /// <summary>Works for one time slice. Returns false if there was nothing to do.</summary>
+    public async ValueTask<bool> WorkAsync(CancellationToken cancellationToken)
+    {
+        foreach (InputFeed feed in Feeds) feed.Refresh();
+        Output.BeginSlice();
+        bool hasWorked = false;
+        do
+        {
+            hasWorked |= await _core.RunAsync(int.MaxValue, cancellationToken).ConfigureAwait(false) > 0;
+            if (_core.Failure is null) break;
+            hasWorked |= await Failures.HandleAsync(cancellationToken).ConfigureAwait(false);
+        }
+        while (_core.Failure is null && !Output.ShouldYield);
+        if (hasWorked && _core.Failure is null) Failures.OnProgress();
+        foreach (InputFeed feed in Feeds) feed.Throttle();
+        _hasWorked |= hasWorked;
+        return hasWorked;
+    }
+
+    /// <summary>Notes where the broker has put the last of so many records of the open transaction.</summary>
+    public void OnChangesWritten(string changelog, int records, long lastOffset)
+    {
+        CommittedStore store = Owner.State.Stores.First(store => store.Partition.Topic == changelog);
+        if (lastOffset + 1 - records < store.Position.Offset)
+            throw RuntimeErrors.ChangelogLost(_context.Id, $"{store.Partition}", "was truncated or created again");
+        _lastWritten[changelog] = lastOffset;
+    }
+
+    /// <summary>
+    /// Returns the offsets of all inputs, also if they have not moved. Only with offsets does the group check that this instance still has
+    /// the task, and does the next owner wait for the outcome. A timer's transaction needs both.
+    /// </summary>
+    public TopicPartitionOffset[] GetOffsets()
+    {
+        foreach (CommittedStore store in Owner.State.Stores)
+        {
+            string changelog = store.Partition.Topic;
+            _core.SetMark(changelog, _lastWritten.TryGetValue(changelog, out long last) ? last + 1 : store.Position.Offset);
+        }
+        return Array.ConvertAll(Feeds, feed =>
+            new TopicPartitionOffset(feed.Id.Topic, feed.Id.Partition, feed.Input.NextOffset, Metadata: _core.GetMetadata(feed.Input)));
+    }
+
+    public void OnCommitted()
+    {
+        _hasWorked = false;
+        foreach (InputFeed feed in Feeds) feed.Committed = feed.Input.NextOffset;
+        Output.OnCommitted();
+        Owner.State.Commit(changelog => _lastWritten[changelog.Topic]);
+        Owner.State.Maintain();
+        Owner.OnProgress();
+    }
+}

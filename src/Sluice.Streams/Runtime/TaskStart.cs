@@ -1,0 +1,73 @@
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>Where a task begins: after each assignment, and after each failure that is not that of a record.</summary>
+/// <param name="Offsets">One for each input.</param>
+/// <param name="IsCommitted">False if some of them were chosen now, because the group has none or its records are gone.</param>
+/// <param name="Deleted">The offsets that retention has removed before they were processed.</param>
+internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitted, long Deleted)
+{
+    /// <summary>Each commit notes with its offsets how long the changelogs were. Returns that length, or −1.</summary>
+    public static long FindChangelogEnd(IEnumerable<TopicPartitionOffset> committed, string changelog) =>
+        committed.Select(offset => TaskMarks.Find(offset.Metadata, changelog)).Append(-1).Max();
+
+    /// <summary>Finds the offsets, and then restores the state that belongs to them.</summary>
+    public static async Task<TaskStart> PrepareAsync(
+        StreamsContext context, RawConsumer consumer, StreamTask task, TopicPartition[] inputs, CancellationToken cancellationToken)
+    {
+        // Starts are read before the committed offsets and ends after them, so that another owner's progress never looks like a loss.
+        Dictionary<TopicPartition, long> starts = await ListAsync(inputs, OffsetSpec.Earliest).ConfigureAwait(false);
+
+        // This waits for an earlier owner's open transaction. With an earlier topology, a store may have been fed by other inputs.
+        var siblings = context.Topology.Subtopologies.SelectMany(part => context.FindInputs(part, task.Partition));
+        var committed = await consumer.GetCommittedAsync(siblings, cancellationToken).ConfigureAwait(false);
+
+        TopicPartition[] changelogs = [.. task.State.Stores.Select(static store => store.Partition)];
+        Dictionary<TopicPartition, long> ends = await ListAsync([.. inputs, .. changelogs], OffsetSpec.Latest).ConfigureAwait(false);
+        foreach (TopicPartition changelog in changelogs)
+        {
+            long written = FindChangelogEnd(committed.Values, changelog.Topic);
+            if (ends[changelog] >= written) continue;
+            throw RuntimeErrors.ChangelogLost(context.Id, $"{changelog}", $"ends at offset {ends[changelog]}, but had reached {written}");
+        }
+
+        var offsets = new List<TopicPartitionOffset>();
+        long deleted = 0;
+        foreach (TopicPartition input in inputs)
+        {
+            long? known = committed.TryGetValue(input, out TopicPartitionOffset offset) ? offset.Offset.Value : null;
+            long chosen = Choose(context, input, known, starts[input], ends[input]);
+            if (chosen > known) context.Log.InputWasDeleted(known.Value, chosen - 1, input, context.Id);
+            deleted += chosen - (known ?? chosen);
+            offsets.Add(new TopicPartitionOffset(input.Topic, input.Partition, chosen, Metadata: offset.Metadata));
+        }
+
+        await task.State.RestoreAsync(context.Client, cancellationToken).ConfigureAwait(false);
+        if (committed.Count == 0 && task.State.Stores.Any(HasEntries)) context.Log.StateHasNoOffsets(task.Name);
+        return new TaskStart([.. offsets], deleted == 0 && inputs.All(committed.ContainsKey), deleted);
+
+        async Task<Dictionary<TopicPartition, long>> ListAsync(TopicPartition[] partitions, OffsetSpec at) =>
+            (await context.Client.Admin.ListOffsetsAsync(partitions, at, cancellationToken: cancellationToken).ConfigureAwait(false))
+            .ToDictionary(static result => result.Item, static result => result.EnsureSuccess().Offset.Value);
+    }
+
+    private static bool HasEntries(CommittedStore store) => store.MaxTime >= 0;
+
+    /// <summary><c>latest</c> counts only for a new input. After a loss, it would also skip the records that are left.</summary>
+    private static long Choose(StreamsContext context, TopicPartition input, long? committed, long start, long end)
+    {
+        bool isInternal = !context.Topology.InputTopics.Contains(input.Topic);
+        AutoOffsetReset? reset = isInternal ? null : context.Options.Consumer.AutoOffsetReset;
+        if (committed is not { } offset)
+        {
+            if (reset == AutoOffsetReset.None) throw RuntimeErrors.NoOffset(input, "it has no offset, and auto.offset.reset is none");
+            return reset == AutoOffsetReset.Latest ? end : start;
+        }
+        if (offset > end) throw RuntimeErrors.NoOffset(input, $"it has processed up to offset {offset}, but the partition ends at {end}");
+        if (offset < start && (isInternal || reset == AutoOffsetReset.None))
+            throw RuntimeErrors.NoOffset(input, $"the offsets {offset} to {start - 1} were deleted before they were processed");
+        return Math.Max(offset, start);
+    }
+}

@@ -1,0 +1,65 @@
+using Sluice.Streams.Operators;
+using Sluice.Streams.Tasks;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>What a task has counted since its last commit. A record that comes again after an abort is counted once.</summary>
+internal sealed class TaskTally(StreamsContext context, string task)
+{
+    /// <summary>The clocks of honest producers differ by less.</summary>
+    private const long MaxSkewMs = 10 * TimeSpan.MillisecondsPerMinute;
+
+    private readonly Dictionary<Counter, DroppedRecord> _examples = [];
+    private TopicPartitionOffset _misplaced;
+
+    public Counters Counts { get; } = new();
+
+    public void OnDropped(in DroppedRecord record)
+    {
+        Counter counter = record.Reason switch
+        {
+            DropReason.Late => Counter.Late,
+            DropReason.NoKey => Counter.NoKey,
+            _ => Counter.NoValue,
+        };
+        if (Counts[counter]++ == 0) _examples[counter] = record;
+    }
+
+    public void OnMisplaced(TopicPartitionOffset record)
+    {
+        if (Counts[Counter.WrongPartition]++ == 0) _misplaced = record;
+    }
+
+    public void OnCommitted()
+    {
+        InstanceTally total = context.Tally;
+        total.Counts.Add(Counts);
+        foreach ((Counter counter, DroppedRecord example) in _examples) total.Warn(counter, task, Describe(example));
+        if (_examples.TryGetValue(Counter.Late, out DroppedRecord late))
+        {
+            bool isAhead = late.StreamTime > context.Time.GetUtcNow().ToUnixTimeMilliseconds() + MaxSkewMs;
+            if (isAhead) total.OnFutureTime();
+        }
+        if (Counts[Counter.OutOfRange] > 0) total.Warn(Counter.OutOfRange, task, "has missed records, which were deleted too early.");
+        if (Counts[Counter.WrongPartition] > 0)
+        {
+            string what = $"has got {_misplaced}, whose key belongs to another partition. Joins and queries can miss it. If its producer "
+                + "uses librdkafka, as Confluent.Kafka does, set Producer:Partitioner to ConsistentRandom. Otherwise call Repartition.";
+            total.Warn(Counter.WrongPartition, task, what);
+        }
+        Counts.Clear();
+        _examples.Clear();
+    }
+
+    private static string Describe(DroppedRecord record)
+    {
+        string which = record.Topic is null ? "a result" : $"offset {record.Offset} of {record.Topic}";
+        string why = record.Reason switch
+        {
+            DropReason.NoKey => "it has no key",
+            DropReason.NoValue => "it has no value",
+            _ => $"it is late: its time is {EventTime.ToDate(record.Time):u}, and stream time is {EventTime.ToDate(record.StreamTime):u}",
+        };
+        return $"has dropped {which} in the step {record.Step}, because {why}.";
+    }
+}

@@ -1,0 +1,78 @@
+using Sluice.Streams.State;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>What is done now and then beside the loop: verify the topics, purge repartition topics, and remove unused state.</summary>
+internal sealed class Upkeep(StreamsContext context, InternalTopics topics, StateFolder folder, TaskSet tasks)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<TopicPartition, long> _purged = [];
+    private TimeSpan _endedAt = context.Now;
+    private bool _isUrgent;
+
+    /// <summary>The round that is under way, or null.</summary>
+    public Task? Round { get; private set; }
+
+    /// <summary>What has failed in the last round, or null.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>Something has failed, and a change of the topics could be the cause.</summary>
+    public void Hurry() => _isUrgent = true;
+
+    /// <exception cref="StreamsFailedException">The topics have changed so that the application can't go on.</exception>
+    public void Advance(CancellationToken stopping)
+    {
+        if (Round is { IsCompleted: true } ended)
+        {
+            (Round, _endedAt) = (null, context.Now);
+            ended.GetAwaiter().GetResult();
+            tasks.ReadSavedOffsets();
+        }
+        if (Round is not null || context.Now - _endedAt < (_isUrgent || tasks.HasUnknownPartition ? Soon : Interval)) return;
+
+        _isUrgent = false;
+        TopicPartitionOffset[] committed =
+        [
+            .. tasks.All.SelectMany(static task => task.Run?.Feeds ?? [])
+                .Select(static feed => new TopicPartitionOffset(feed.Id.Topic, feed.Id.Partition, feed.Committed)),
+        ];
+        Round = Task.Run(() => RunAsync(committed, stopping), stopping);
+    }
+
+    private async Task RunAsync(TopicPartitionOffset[] committed, CancellationToken stopping)
+    {
+        if (context.Assignor.Orders is not null) folder.RemoveUnused();
+        bool isVerified = false;
+        try
+        {
+            await topics.VerifyAsync(stopping).ConfigureAwait(false);
+
+            // To the consumer, a partition without a leader looks like one without records.
+            TopicPartition[] inputs = Array.ConvertAll(committed, static offset => offset.TopicPartition);
+            var ends = await context.Client.Admin.ListOffsetsAsync(inputs, OffsetSpec.Latest, cancellationToken: stopping)
+                .ConfigureAwait(false);
+            foreach (var end in ends) end.EnsureSuccess();
+            isVerified = true;
+            await PurgeAsync(committed, stopping).ConfigureAwait(false);
+            Problem = null;
+        }
+        catch (KafkaException failure) when (failure is not StreamsFailedException)
+        {
+            Problem = isVerified ? "purge its repartition topics" : "reach all its topics";
+            context.OnTrouble(Problem, failure);
+            if (!isVerified) Hurry();
+        }
+    }
+
+    private async Task PurgeAsync(TopicPartitionOffset[] committed, CancellationToken stopping)
+    {
+        TopicPartitionOffset[] done = Array.FindAll(committed, offset =>
+            context.Topology.RepartitionTopics.Any(topic => topic.Name == offset.Topic)
+            && offset.Offset.Value > _purged.GetValueOrDefault(offset.TopicPartition));
+        if (done.Length == 0) return;
+        foreach (var result in await context.Client.Admin.DeleteRecordsAsync(done, stopping).ConfigureAwait(false))
+            _purged[result.Item] = result.EnsureSuccess().Offset.Value;
+    }
+}

@@ -1,0 +1,95 @@
+using Sluice.Protocol;
+using Sluice.Streams;
+using Sluice.Streams.Assignment;
+using Sluice.Streams.Hosting;
+using Xunit;
+
+namespace Sluice.StreamsTests.Runtime;
+
+public sealed class InstancesTests : ShopFixture
+{
+    [Fact]
+    public async Task Instances_share_the_keys_say_who_has_which_and_take_over_from_their_standbys()
+    {
+        Settings["Kafka:Streams:shop:Standbys"] = "1";
+        await SendAsync(A, "x", "x");
+        await SendAsync(D, "x", "x");
+        Instance one = await StartAsync(Count), two = await StartAsync(Count, "two");
+        await SharedAsync(one, two);
+
+        string far = (await one.Counts.LocateAsync(A, Token)).IsLocal ? D : A;
+        var elsewhere = await Assert.ThrowsAsync<StateUnavailableException>(() => one.CountAsync(far));
+        Assert.Equal(new StateLocation(two.Status.Partitions[0], IsLocal: false, "two"), elsewhere.Location);
+        Assert.Equal(2, await two.CountAsync(far));
+        await Assert.ThrowsAsync<StateUnavailableException>(() => one.Counts.ScanAsync(null, Token).ToListAsync(Token).AsTask());
+        var copy = ((StreamsApplication)one.App).Loop!.Tasks.All.Single(task => !task.IsActive).State.Stores[0];
+        await UntilAsync(() => copy.QueryAll().Any(entry => entry.Cell.Value![^1] == 2));
+        long restored = copy.RestoredRecords;
+
+        await two.StopAsync();
+        await SendAsync(far, "x");
+        await one.IdleAsync();
+        Assert.Equal([2, 3], await one.Counts.ScanAsync(null, Token).Select(entry => entry.Value).Order().ToListAsync(Token));
+        Assert.Equal((restored, 3), (copy.RestoredRecords, copy.QueryAll().Single().Cell.Value![^1]));
+    }
+
+    [Fact]
+    public async Task A_large_task_moves_when_the_new_instance_has_warmed_up()
+    {
+        const int Keys = (int)Placement.AcceptableLag * 22 / 10;
+        await SendAsync(Enumerable.Range(0, Keys).Select(key => new ProducerRecord<string, string>("in", $"{key}", "x")));
+        Instance one = await StartAsync(Count);
+        await one.IdleAsync();
+
+        Cluster.Faults.On(ApiKey.Fetch).FromClient("two").Times(int.MaxValue).DropConnection();
+        Instance two = await StartAsync(Count, "two");
+        await UntilAsync(() => two.Status.StandbyLag > Placement.AcceptableLag);
+        Assert.Equal([0, 1], one.Status.Partitions);
+        Cluster.Faults.Clear();
+        await SharedAsync(one, two);
+
+        Assert.Equal(Keys, await CountKeysAsync(one) + await CountKeysAsync(two));
+
+        static ValueTask<int> CountKeysAsync(Instance shop) => shop.Counts.ScanAsync(shop.Status.Partitions[0], Token).CountAsync(Token);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_rolling_deployment_that_adds_steps_keeps_the_named_state(bool isStatic)
+    {
+        await SendAsync(A, "x");
+        await SendAsync(D, "x");
+        Instance old = await StartAsync(Count, "one", Name);
+        await old.IdleAsync();
+        Instance two = await StartAsync(Extended, "two", Name);
+        await UntilAsync(() => two.Status.Partitions.Count == 1);
+        await SendAsync(A, "x");
+        await SendAsync(D, "x");
+        await old.IdleAsync();
+
+        await old.StopAsync();
+        Instance one = await StartAsync(Extended, "one", Name);
+        await SendAsync(A, "x");
+        await SendAsync(D, "x");
+        await SharedAsync(one, two);
+
+        Assert.Equal([1, 1, 2, 2, 3, 3], (await ReadAsync<long>("out")).Select(record => record.Value).Order());
+
+        void Name(StreamsOptions options) => options.Consumer.GroupInstanceId = isStatic ? options.Endpoint : null;
+
+        // The old store even moves to another subtopology.
+        static void Extended(StreamsBuilder streams)
+        {
+            KStream<string, string> input = streams.From<string, string>("in");
+            input.GroupBy("by-value", value => value).Count("values");
+            input.Repartition("again").GroupByKey().Count("counts").To("out");
+        }
+    }
+
+    private static async Task SharedAsync(Instance one, Instance two)
+    {
+        await UntilAsync(() => one.Status.Partitions.Count == 1 && two.Status.Partitions.Count == 1);
+        await Task.WhenAll(one.IdleAsync(), two.IdleAsync());
+    }
+}
