@@ -15,7 +15,7 @@ public sealed class CostTests
     private const string Plan = "capacity --rate 3072/s --size 953 --batch 1 -o json ";
 
     private static readonly RackBytes None = new(0, 0, 0);
-    private static readonly UsageDescription Idle = new(TimeSpan.FromSeconds(100), None, None, None) { ServesNearby = true };
+    private static readonly UsageDescription Idle = new(TimeSpan.FromSeconds(1_000), None, None, None) { ServesNearby = true };
 
     [Theory]
     [InlineData("--cost", "produce between zones", 102.66)]
@@ -59,7 +59,7 @@ public sealed class CostTests
     [Fact]
     public void Bytes_without_a_rack_make_their_item_and_the_total_unknown()
     {
-        BillLine[] bill = CostModel.Bill(Cluster(Idle with { Produce = new(0, 100 * MiB, 1) }).ToUsage(), new Prices());
+        BillLine[] bill = CostModel.Bill(Cluster(Idle with { Produce = new(0, 1_000 * MiB, 1) }).ToUsage(), new Prices());
 
         Assert.Equal(["produce between zones", "total"], bill.Where(static line => !line.IsComplete).Select(static line => line.What));
         Assert.Equal(153.98, bill[^1].AtLeast, 0.01);
@@ -91,12 +91,12 @@ public sealed class CostTests
 
     [Theory]
     [InlineData(0, 0, true, "no-compression", "About 115 USD", "compression.type=zstd")]
-    [InlineData(300, 0, false, "far-consumers", "About 462 USD", "replica.selector.class")]
-    [InlineData(300, 0, true, "far-consumers", "About 462 USD", "spelled")]
-    [InlineData(0, 300, true, "far-consumers", "About 308 USD", "sluice.client.racks")]
+    [InlineData(3_000, 0, false, "far-consumers", "About 462 USD", "replica.selector.class")]
+    [InlineData(3_000, 0, true, "far-consumers", "About 462 USD", "spelled")]
+    [InlineData(0, 3_000, true, "far-consumers", "About 308 USD", "sluice.client.racks")]
     public void The_doctor_warns_of_the_dearest_mistake(int far, int unplaced, bool nearby, string kind, string start, string remedy)
     {
-        UsageDescription halfCompressed = Uncompressed(100 * MiB) with { UncompressedBytes = 50 * MiB };
+        UsageDescription halfCompressed = Uncompressed(1_000 * MiB) with { UncompressedBytes = 500 * MiB };
 
         Finding finding = Judge(Cluster(halfCompressed with { Consume = new(0, far * MiB, unplaced * MiB), ServesNearby = nearby }));
 
@@ -108,17 +108,18 @@ public sealed class CostTests
     [Fact]
     public void The_doctor_does_not_nag()
     {
-        CountedUsage small = Cluster(Uncompressed(10 * MiB));
+        CountedUsage small = Cluster(Uncompressed(100 * MiB));
         Assert.Equal(Verdict.Ok, Judge(small).Verdict);
         Assert.Equal(Verdict.Ok, Judge(small, new Prices { Transfer = 28, Currency = "KRW" }).Verdict);
         Assert.Equal(Verdict.Ok, Judge(Cluster(Uncompressed(GiB)), new Prices { Transfer = 0 }).Verdict);
         Assert.Equal(Verdict.Ok, Judge(Cluster(Uncompressed(GiB) with { Period = TimeSpan.FromSeconds(5) })).Verdict);
         Assert.Equal(Verdict.Ok, Judge(Cluster(Uncompressed(100), Topic("cleanup.policy=compact"))).Verdict);
+        Assert.Equal(Verdict.Ok, Judge(Cluster(Uncompressed(300 * MiB) with { Period = TimeSpan.FromMinutes(2) })).Verdict);
         Assert.Empty(CostFindings.Judge(small with { Brokers = [new(1, "a", 1, null, false)] }, new Prices()));
     }
 
     [Theory]
-    [InlineData(110, 1_500, 300)]
+    [InlineData(1_010, 1_500, 300)]
     [InlineData(5, 10, 12)]
     public void A_sample_has_only_the_new_bytes_also_after_a_restart(int seconds, long bytes, double replicatedPerSecond)
     {

@@ -9,19 +9,20 @@ internal static class CostFindings
     private const string Check = "cost";
     private const double LeastDollars = 100, LeastShare = 0.05;
 
-    private static readonly TimeSpan LeastPeriod = TimeSpan.FromMinutes(1);
-
     public static Finding[] Judge(CountedUsage counted, Prices prices)
     {
         BillLine total = CostModel.Bill(counted.ToUsage(), prices)[^1];
         TimeSpan period = counted.FindShortestPeriod();
-        bool trustsRates = period >= LeastPeriod;
+
+        // A first import into a new cluster says nothing about a month.
+        double produced = counted.RateOfAllRacks(static counts => counts.Produce) * period.TotalSeconds;
+        bool trustsRates = period.TotalMinutes >= (produced >= CostModel.GiB ? 1 : 10);
         List<string> caveats = [.. counted.ExplainGaps()];
         if (counted.Counts.Count > 0)
         {
             caveats.Insert(0, trustsRates
-                ? $"Traffic is the mean of at least {HumanText.FormatDuration(period)}."
-                : "A broker has just started, so traffic is not judged yet.");
+                ? $"Traffic is the mean since each broker's start, at least {HumanText.FormatDuration(period)} ago."
+                : "A broker has just started, so traffic is not judged yet. 'sluice capacity --cost' shows it.");
         }
 
         // What is small is decided at the default prices, so that it doesn't depend on the currency.

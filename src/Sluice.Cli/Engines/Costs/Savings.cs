@@ -38,7 +38,7 @@ internal sealed class Savings(CountedUsage counted, Prices prices)
         };
         return new Saving(
             "no-compression", CostModel.Total(shrinking, prices) * share * (1 - (1 / CompressionRatio)),
-            $"{share:P0} of the produced bytes are not compressed. The amount assumes that they shrink {CompressionRatio}:1, as JSON does.",
+            $"{share:P0} of the produced bytes are uncompressed. The amount assumes that they would shrink {CompressionRatio}:1.",
             "Set compression.type=zstd and linger.ms=20 on the producers. If they can't be changed, set compression.type on the topics.");
     }
 
