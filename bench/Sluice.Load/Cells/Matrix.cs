@@ -111,6 +111,8 @@ internal static class Matrix
         },
         // The cells share their clusters. Failovers come last, because a node that was started again compiles its code again.
         new IdlePartitionsCell("cluster-idle", 2_000, 10) { Nodes = 3, AlsoUnit = "% on the busiest node", MostPairs = 3 },
+        new ZonesCell("bill-zones") { Nodes = 3, AlsoUnit = "by Sluice's own count", MostPairs = 1 },
+        new StoreRequestsCell("bill-requests") { AlsoUnit = "GETs", MostPairs = 1, KeepsDiskBusy = true },
         new FailoverCell("cluster-failover-broker", IsController: false, 30) { Nodes = 3, MostPairs = 2 },
         new FailoverCell("cluster-failover-controller", IsController: true, 30) { Nodes = 3, MostPairs = 2 },
         new ProductionCell("production", Partitions: 1_000, BatchesPerSecond: 50, Seconds: 7)
