@@ -1,4 +1,5 @@
 using System.Net;
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Features;
@@ -72,8 +73,8 @@ internal sealed record BrokerView
     /// <summary>The requests to the object store. They can change at any time.</summary>
     public required StoreRequests StoreRequests { get; init; }
 
-    /// <summary>Returns the time since this node has started.</summary>
-    public required Func<TimeSpan> ReadUptime { get; init; }
+    /// <summary>When this node began to count.</summary>
+    public required Instant StartedAt { get; init; }
 
     /// <summary>The quotas of the metadata.</summary>
     public QuotaRules Quotas { get; init; } = QuotaRules.None;
@@ -120,7 +121,6 @@ internal sealed record BrokerView
             OwnDefaults = settings.Roles.HasFlag(ProcessRoles.Broker) ? seams.Threads.ListDefaults() : [],
         };
         var lookups = new HostLookups(seams.Scheduler, seams.Transport, fault);
-        long startedAt = seams.Scheduler.Time.GetTimestamp();
         return new BrokerView
         {
             Settings = settings,
@@ -129,7 +129,7 @@ internal sealed record BrokerView
             Standing = seams.Standing,
             ClientRacks = ClientRacks.None.Follow(layers),
             StoreRequests = seams.StoreRequests,
-            ReadUptime = () => seams.Scheduler.Time.GetElapsedTime(startedAt),
+            StartedAt = Clock.Now(seams.Scheduler.Time),
             Lookups = lookups,
             LimitedHosts = new LimitedHosts(lookups, layers, seams.Loggers.Network),
             Authorizer = settings.Authorization is { } checks ? new NodeAuthorizer(checks, seams.Loggers.Authorizer) : null,

@@ -34,7 +34,7 @@ internal sealed class DescribeLogDirsHandler(
         if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (repairs.Describe(view), NodeVersion.Text);
         if (request.IncludeStorage) letters.Describe(response);
         if (request.IncludeStorage) RefusedClients.Describe(loops(), context.Loop.Lane.Now, context.Loop.Lane.NowMs, response);
-        if (request.IncludeStorage) response.Usage = UsageReport.Describe(loops(), view);
+        if (request.IncludeStorage) response.Usage = UsageReport.Describe(loops(), view, context.Loop.Lane.Now);
         context.Respond(response);
     }
 

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Counters;
@@ -8,12 +9,12 @@ namespace Sluice.Server.Admin.Topics;
 /// <summary>Tells commands what this broker has counted of the things that a cloud bills.</summary>
 internal static class UsageReport
 {
-    public static DescribeLogDirsResponseUsage Describe(IEnumerable<ProcessorLoop> loops, BrokerView view)
+    public static DescribeLogDirsResponseUsage Describe(IEnumerable<ProcessorLoop> loops, BrokerView view, Instant now)
     {
         RackCounters[] counters = [.. loops.Select(static loop => loop.Counters.Racks)];
         return new DescribeLogDirsResponseUsage
         {
-            CountedMs = Math.Max(1, (long)view.ReadUptime().TotalMilliseconds),
+            CountedMs = Math.Max(1, now.MsSince(view.StartedAt)),
             ProduceBytes = Sum(TrafficKind.Produce),
             ConsumeBytes = Sum(TrafficKind.Consume),
             ReplicationBytes = Sum(TrafficKind.Replication),

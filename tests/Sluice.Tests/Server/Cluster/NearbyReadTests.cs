@@ -121,6 +121,7 @@ public sealed class NearbyReadTests
         var request = new DescribeLogDirsRequest { Topics = [], IncludeStorage = true };
         DescribeLogDirsResponseUsage usage = client.Call<DescribeLogDirsResponse>(ApiKey.DescribeLogDirs, 4, request).Usage;
 
+        Assert.InRange(usage.CountedMs, 5_000, 60_000);
         Assert.Equal([0, packed.Length, size], usage.ProduceBytes);
         Assert.Equal([3 * size, 2 * size, size], usage.ConsumeBytes);
         Assert.Equal([0, 2 * (size + packed.Length), 0], usage.ReplicationBytes);
