@@ -74,6 +74,7 @@ run_part() {
     storage) run_tests Sluice.StorageTests "${@:2}" ;;
     pure) run_tests Sluice.PureTests "${@:2}" ;;
     applications) run_tests Sluice.ApplicationTests "${@:2}" ;;
+    streams) run_tests Sluice.StreamsTests "${@:2}" ;;
     life) prepare src/Sluice.Cli && tests/OtherSystems/life.sh "${emulator[@]}" "$PWD/src/Sluice.Cli/bin/Debug/net10.0/sluice$ending" ;;
     samples) run_samples "${@:2}" ;;
     *) echo "There is no part $1."; return 2 ;;
@@ -85,7 +86,7 @@ export DOTNET_EnableWriteXorExecute=0
 if [[ $kind == windows ]]; then
   need wine "wine wine64"
   need curl curl
-  system=win-x64 ending=.exe emulator=(wine) parts=(life samples applications storage pure unit)
+  system=win-x64 ending=.exe emulator=(wine) parts=(life samples applications streams storage pure unit)
   install_dotnet
   export WINEPREFIX=$PWD/artifacts/systems/wine WINEDEBUG=-all DOTNET_ROOT_X64=Z:$runtime LC_ALL=C.UTF-8
   # Wine can't unwind an exception through the native code of reflection while another one is handled, as it is after a skipped test.

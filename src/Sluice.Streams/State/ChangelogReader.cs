@@ -45,7 +45,7 @@ internal sealed class ChangelogReader(KafkaClient client, IEnumerable<IPartition
     /// <summary>The copies have all records from before this time, once they have caught up.</summary>
     public DateTimeOffset CompleteAt => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _completeAtMs));
 
-    /// <summary>The last failure, until the copies have been complete again.</summary>
+    /// <summary>The last failure, until loading goes on, or the copies are complete again.</summary>
     public KafkaException? Problem { get; private set; }
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -127,8 +127,9 @@ internal sealed class ChangelogReader(KafkaClient client, IEnumerable<IPartition
         }
         catch (ConsumeException failure) when (failure.Error.Code == ErrorCode.OffsetOutOfRange)
         {
-            if (failure.Position is { } position) _copies[position.TopicPartition].Progress.OnOutOfRange();
-            else await StartAgainAsync(cancellationToken).ConfigureAwait(false);
+            long logStart = (failure as OffsetOutOfRangeException)?.Available.Low.Value ?? -1;
+            if (failure.Position is { } position) _copies[position.TopicPartition].Progress.OnOutOfRange(logStart);
+            await StartAgainAsync(cancellationToken).ConfigureAwait(false);
             return;
         }
         if (count > 0)
@@ -137,6 +138,7 @@ internal sealed class ChangelogReader(KafkaClient client, IEnumerable<IPartition
             progress.OnRead(_records[count - 1].Offset.Value + 1, count);
             await copy.ApplyAsync(_records.AsMemory(0, count), progress.Position, cancellationToken).ConfigureAwait(false);
             Array.Clear(_records, 0, count);
+            if (!_hasCaughtUp) Problem = null;
         }
         foreach ((IPartitionCopy copy, CopyProgress progress) in _copies.Values)
         {
@@ -145,7 +147,7 @@ internal sealed class ChangelogReader(KafkaClient client, IEnumerable<IPartition
         }
     }
 
-    /// <summary>The consumer has met another topic under a name, without saying which. The ids of the next answer tell it.</summary>
+    /// <summary>The consumer may have met another topic under a name. The ids of the next answer tell it.</summary>
     private async Task StartAgainAsync(CancellationToken cancellationToken)
     {
         await _consumer!.DisposeAsync().ConfigureAwait(false);
@@ -160,7 +162,7 @@ internal sealed class ChangelogReader(KafkaClient client, IEnumerable<IPartition
         (long remaining, long completeAtMs, bool hasCaughtUp) = (0, nowMs, true);
         foreach ((IPartitionCopy copy, CopyProgress progress) in _copies.Values)
         {
-            progress.CheckGoal(nowMs);
+            if (_hasEnds) progress.CheckGoal(nowMs);
             if (progress.StaleReason is { } reason) return new StaleCopy(copy.Partition, reason);
             await copy.ApplyAsync(default, progress.Position, cancellationToken).ConfigureAwait(false);
             remaining += progress.Remaining;

@@ -35,7 +35,14 @@ internal sealed class CopyProgress(ChangelogPosition start, bool isTransactional
 
     public void OnRead(long nextOffset, int records) => Position = Position.Advance(nextOffset, records);
 
-    public void OnOutOfRange() => StaleReason = $"The partition no longer has offset {Position.Offset}.";
+    /// <param name="logStart">The first offset that the partition has, or a negative number if the broker hasn't told it.</param>
+    public void OnOutOfRange(long logStart)
+    {
+        // The changelog of a quiet task can expire while its windows are still open. Then the copy lacks only the last marker.
+        long next = Position.Offset + 1;
+        if (isTransactional && Position.Skipped == 0 && (logStart == next || _end == next)) OnRead(next, records: 0);
+        else StaleReason = $"The partition no longer has offset {Position.Offset}.";
+    }
 
     public void OnInterrupted() => _isFromBeginning &= Position.Offset == 0;
 

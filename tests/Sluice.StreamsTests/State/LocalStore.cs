@@ -64,12 +64,15 @@ internal sealed class LocalStore : IChangelogWriter, IAsyncDisposable
     }
 
     /// <summary>Lets a save fall due, and waits for it.</summary>
-    public Task SaveAsync() => Until.TrueAsync(() =>
+    public Task SaveAsync()
     {
         Clock.Shift += TimeSpan.FromSeconds(11);
-        State.Maintain();
-        return Folder.ReadOffsets().GetValueOrDefault(("s", 0)) == Committed.Position.Offset;
-    });
+        return Until.TrueAsync(() =>
+        {
+            State.Maintain();
+            return Folder.ReadOffsets().GetValueOrDefault(("s", 0)) == Committed.Position.Offset;
+        });
+    }
 
     /// <summary>Closes the store, and puts its files back as they were before, which is how a kill leaves them.</summary>
     public async Task KillAsync()

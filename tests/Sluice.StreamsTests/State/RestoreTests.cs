@@ -83,6 +83,18 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task State_that_lacks_only_the_last_marker_outlives_its_changelog()
+    {
+        await RestartAsync();
+        _local.Store.Put("a", "1", 0);
+        await CommitAsync("a=1");
+        _local.Commit();
+        (await _client.Admin.DeleteRecordsAsync([new(Changelog, 0, 2)]))[0].EnsureSuccess();
+
+        Assert.Equal((0, "a=1"), await RestartAsync());
+    }
+
+    [Fact]
     public async Task Files_that_are_older_than_tombstones_live_count_only_if_they_have_missed_nothing()
     {
         await CommitAsync("a=1");
@@ -91,6 +103,7 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal((0, "a=1"), await RestartAsync());
 
         await (await WriteAsync("a")).AbortAsync(); // It leaves the same gap as compaction does.
+        await _cluster.AdvanceAsync(TimeSpan.FromMilliseconds(100));
         _local.Clock.Shift += TimeSpan.FromDays(2);
 
         Assert.Equal((1, "a=1"), await RestartAsync());
@@ -138,7 +151,11 @@ public sealed class RestoreTests : IAsyncLifetime
         return (_local.Committed.RestoredRecords, _local.Content);
     }
 
-    private async Task CommitAsync(params string[] changes) => await (await WriteAsync(changes)).CommitAsync();
+    private async Task CommitAsync(params string[] changes)
+    {
+        await (await WriteAsync(changes)).CommitAsync();
+        await _cluster.AdvanceAsync(TimeSpan.FromMilliseconds(100)); // The marker is written after the response.
+    }
 
     private async Task<ITransaction<string, string>> WriteAsync(params string[] changes)
     {

@@ -14,6 +14,7 @@ public sealed class StateFileTests
         await using LocalStore local = await FillAsync(isSqlite, entries: 1200);
         local.Store.Put("uncommitted", "x", 1);
         await local.SaveAsync();
+        local.Clock.Shift -= TimeSpan.FromHours(1); // No further save falls due, however slow the machine is.
         local.State.Abort();
         local.Store.Put("tail", "x", 1);
         local.Commit();
