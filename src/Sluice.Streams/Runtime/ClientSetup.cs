@@ -23,6 +23,9 @@ internal static class ClientSetup
         // A crashed instance's tasks wait for its session to end, and a task that moves waits for two heartbeats.
         config.SessionTimeoutMs ??= Math.Max(15_000, 3 * (config.HeartbeatIntervalMs ?? 0));
         config.HeartbeatIntervalMs ??= Math.Min(1000, config.SessionTimeoutMs.Value / 3);
+
+        // Partitions are paused and resumed all the time. One that is resumed waits for the fetch of the quiet ones to end.
+        config.FetchMaxWaitMs ??= 100;
         if (config is { FetchMaxBytes: null, MaxPartitionFetchBytes: null, FetchMinBytes: null })
             (config.FetchMaxBytes, config.MaxPartitionFetchBytes) = ((int)StreamsContext.MaxPendingBytes, 1 << 20);
 

@@ -59,6 +59,23 @@ internal sealed class InputFeed
         Lag = progress.End.IsSpecial ? null : Math.Max(0, progress.End.Value - Input.NextOffset);
     }
 
+    /// <summary>Returns the time of the first record, or null if there is none or if it can't be read.</summary>
+    public long? FindNextTime()
+    {
+        if (Input.Count == 0) return null;
+        try
+        {
+            if (Input.HeadTime < 0) Input.ReadHead();
+            return Input.HeadTime;
+        }
+#pragma warning disable CA1031 // The task reads the record again, and reports the failure.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return null;
+        }
+    }
+
     public void Throttle()
     {
         bool isFull = _isPaused ? Input.Count > 0 : Input.Count >= MaxRecords || Input.Count * _recordBytes >= MaxBytes;

@@ -40,12 +40,18 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
     /// <summary>True if a unit fails again and again, or if several starts in a row have led to no commit.</summary>
     public bool IsBlocked => _failures >= 5 || _run?.Failures.IsBlocked == true;
 
+    /// <summary>True if it has failed twice in a row, so that it may be the cause.</summary>
+    public bool IsSuspect => _failures >= 2;
+
+    /// <summary>Since when its <see cref="Pacer"/> has not known the time of its next record, or null.</summary>
+    public TimeSpan? AwaitedSince { get; set; }
+
     /// <summary>Makes it active with these inputs, or a standby if there are none.</summary>
     public void Assign(TopicPartition[] inputs)
     {
         if (_cancellation is not null && inputs.SequenceEqual(Inputs)) return;
         consumer.Pause([.. Inputs.Intersect(consumer.Assignment)]);
-        Inputs = inputs;
+        (Inputs, AwaitedSince) = (inputs, null);
         OnProgress();
         Begin(TimeSpan.Zero);
     }

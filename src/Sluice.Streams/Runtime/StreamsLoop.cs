@@ -17,6 +17,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
     private readonly RawConsumer _consumer;
     private readonly TransactionWriter _writer;
     private readonly Upkeep _upkeep;
+    private readonly Pacer[] _pacers;
     private readonly CancellationToken _aborting;
     private readonly RawResult[] _records = new RawResult[1024];
     private TimeSpan _commitDue;
@@ -32,6 +33,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
         _writer = new TransactionWriter(context, _consumer, folder.Id);
         Tasks = new TaskSet(context, _consumer, folder);
         _upkeep = new Upkeep(context, topics, folder, Tasks);
+        _pacers = Pacer.CreateAll(context);
         Watch = new LoopWatch(context, Tasks, _upkeep, folder);
     }
 
@@ -136,6 +138,18 @@ internal sealed class StreamsLoop : IAsyncDisposable
             await CommitAsync().ConfigureAwait(false);
             pendingBytes = 0;
         }
+        foreach (Pacer pacer in _pacers)
+        {
+            try
+            {
+                hasWorked |= await pacer.WorkAsync(Tasks.All, _aborting).ConfigureAwait(false);
+            }
+            catch (StateException failure)
+            {
+                Restart(pacer.Current!, $"use the state of {pacer.Current!.Name}", failure);
+            }
+        }
+        foreach (StreamTask task in Tasks.All) Array.ForEach(task.Run?.Feeds ?? [], static feed => feed.Throttle());
         if (_context.Now >= _commitDue || (Watch.IsAwaited && !hasWorked)) await CommitAsync().ConfigureAwait(false);
         return hasWorked;
     }
@@ -176,7 +190,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
         }
 
         // A record that a broker refuses every time must not take the other tasks with it.
-        foreach (var together in runs.GroupBy(static run => run.Owner.Problem is null ? null : run))
+        foreach (var together in runs.GroupBy(static run => run.Owner.IsSuspect ? run : null))
             await CommitAsync([.. together]).ConfigureAwait(false);
     }
 

@@ -19,6 +19,7 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
     private readonly List<DroppedRecord> _drops = []; // of the current unit
     private TaskInput? _input; // of the last record
     private int _keyedPartitions; // of that input, or 0 if its keys may be anywhere
+    private int _windowBytes; // at the end of its keys
     private long _offset; // of the current unit, or -1 if that is no record
     private bool _isMisplaced;
     private int _recordsBefore;
@@ -65,7 +66,8 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
     {
         if (input != _input) SwitchTo(input);
         (_recordsBefore, _offset) = (Records.Count, record.Offset);
-        _isMisplaced = _keyedPartitions > 1 && record.Key is { } key && context.FindPartition(key.Span, _keyedPartitions) != task.Partition;
+        _isMisplaced = _keyedPartitions > 1 && record.Key is { } key && key.Length >= _windowBytes
+            && context.FindPartition(key.Span[..^_windowBytes], _keyedPartitions) != task.Partition;
         if (StreamsTelemetry.ObservesRecords) BeginObserving(record);
     }
 
@@ -98,7 +100,7 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
         for (int i = 0; i < task.Part.Sources.Count; i++)
         {
             if (task.Part.Sources[i] is { IsKeyed: true, IsRepartition: false } source && source.Name == input.Topic)
-                _keyedPartitions = context.PartitionCounts[input.Topic];
+                (_keyedPartitions, _windowBytes) = (context.PartitionCounts[input.Topic], source.WindowBytes);
         }
     }
 

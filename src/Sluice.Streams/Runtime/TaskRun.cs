@@ -24,6 +24,7 @@ internal sealed class TaskRun
                select new InputFeed(consumer, input, offset, isInternal: !context.Topology.InputTopics.Contains(input.Topic)),
         ];
         Output.Tally.Counts[Counter.OutOfRange] = start.Deleted;
+        IsPaced = Pacer.IsNeeded(context.Topology, task.Part);
         _hasWorked = !start.IsCommitted;
     }
 
@@ -34,6 +35,9 @@ internal sealed class TaskRun
     public TaskOutput Output { get; }
 
     public FailedUnits Failures { get; }
+
+    /// <summary>True if a <see cref="Pacer"/> says when its records have their turn.</summary>
+    public bool IsPaced { get; }
 
     public bool NeedsCommit => _hasWorked || Array.Exists(Feeds, static feed => feed.Input.NextOffset != feed.Committed);
 
@@ -50,15 +54,37 @@ internal sealed class TaskRun
         bool hasWorked = false;
         do
         {
-            hasWorked |= await _core.RunAsync(int.MaxValue, cancellationToken).ConfigureAwait(false) > 0;
+            if (IsPaced && FindNextTime() is not null) break;
+            hasWorked |= await _core.RunAsync(IsPaced && HasRecords ? 1 : int.MaxValue, cancellationToken).ConfigureAwait(false) > 0;
             if (_core.Failure is null) break;
             hasWorked |= await Failures.HandleAsync(cancellationToken).ConfigureAwait(false);
         }
         while (_core.Failure is null && !Output.ShouldYield);
-        if (hasWorked && _core.Failure is null) Failures.OnProgress();
-        foreach (InputFeed feed in Feeds) feed.Throttle();
-        _hasWorked |= hasWorked;
+        if (hasWorked) OnWorked();
         return hasWorked;
+    }
+
+    /// <summary>Runs one unit, and returns 1 if that is done. <see cref="WorkAsync"/> deals with a failure.</summary>
+    public ValueTask<int> StepAsync(CancellationToken cancellationToken) => _core.RunAsync(1, cancellationToken);
+
+    public void OnWorked()
+    {
+        _hasWorked = true;
+        if (_core.Failure is null) Failures.OnProgress();
+    }
+
+    /// <summary>Returns the time of the record that is next, or null if there is none that could run now.</summary>
+    public long? FindNextTime()
+    {
+        if (_core.Failure is not null) return null;
+        long? oldest = null;
+        foreach (InputFeed feed in Feeds)
+        {
+            if (feed.Input is { Count: 0, HasLag: false }) continue;
+            if (feed.FindNextTime() is not { } time) return null;
+            oldest = Math.Min(oldest ?? time, time);
+        }
+        return oldest;
     }
 
     /// <summary>Notes where the broker has put the last of so many records of the open transaction.</summary>

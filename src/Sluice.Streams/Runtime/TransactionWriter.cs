@@ -62,10 +62,12 @@ internal sealed class TransactionWriter(StreamsContext context, RawConsumer cons
     private async Task WriteAsync(RawTransaction transaction, IReadOnlyList<TaskRun> runs, CancellationToken cancellationToken)
     {
         if (context.Now - _countedAt > CountLifetime) _partitionCounts.Clear();
+        foreach (var together in runs.GroupBy(static run => run.IsPaced ? null : run, static run => run.Output.Records))
+            await WriteOutputsAsync(transaction, OutputBuffer.Merge(together), cancellationToken).ConfigureAwait(false);
+
         List<(TaskRun Run, string Changelog, int Records, Task<DeliveryResult> Delivery)> tails = [];
         foreach (TaskRun run in runs)
         {
-            await WriteOutputsAsync(transaction, run.Output.Records, cancellationToken).ConfigureAwait(false);
             OutputBuffer changes = run.Output.Changes;
             for (int i = 0, first = 0; i < changes.Count; i++)
             {
@@ -93,11 +95,10 @@ internal sealed class TransactionWriter(StreamsContext context, RawConsumer cons
         await transaction.SendOffsetsAsync(offsets, member, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task WriteOutputsAsync(RawTransaction transaction, OutputBuffer records, CancellationToken cancellationToken)
+    private async Task WriteOutputsAsync(RawTransaction transaction, IEnumerable<OutputRecord> records, CancellationToken cancellationToken)
     {
-        for (int i = 0; i < records.Count; i++)
+        foreach (OutputRecord record in records)
         {
-            OutputRecord record = records[i];
             int? partition = null;
 
             // The producer would spread the windows of a key, and with librdkafka's partitioner also the records of the empty key.

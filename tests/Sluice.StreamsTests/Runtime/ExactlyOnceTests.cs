@@ -26,10 +26,14 @@ public sealed class ExactlyOnceTests : ShopFixture
     }
 
     [Theory]
-    [InlineData(DropPoint.BeforeProcessing)]
-    [InlineData(DropPoint.AfterProcessing)]
-    public async Task A_commit_whose_outcome_is_unknown_counts_once_either_way(DropPoint lost)
+    [InlineData(DropPoint.BeforeProcessing, 2)]
+    [InlineData(DropPoint.AfterProcessing, 2)]
+    [InlineData(DropPoint.BeforeProcessing, 0)]
+    [InlineData(DropPoint.AfterProcessing, 0)]
+    public async Task A_commit_whose_outcome_is_unknown_counts_once_either_way(DropPoint lost, short transactionVersion)
     {
+        Dictionary<string, short> features = new() { ["transaction.version"] = transactionVersion };
+        await Kafka.Admin.UpdateFeaturesAsync(features, FeatureChange.SafeDowngrade, cancellationToken: Token);
         Instance shop = await StartAsync(Count);
         await shop.IdleAsync();
 

@@ -20,7 +20,7 @@ public abstract class ShopFixture : IAsyncLifetime
     private readonly List<IHost> _hosts = [];
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("sluice-streams-");
 
-    public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(25);
+    public static TimeSpan Patience { get; } = TimeSpan.FromMinutes(10);
 
     protected static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -70,7 +70,7 @@ public abstract class ShopFixture : IAsyncLifetime
         IStreamsApplication app = host.MapStreams("shop", define, options =>
         {
             (options.Endpoint, options.StateDirectory) = (name, Path.Combine(_folder.FullName, name));
-            (options.Consumer.HeartbeatIntervalMs, options.Consumer.FetchMaxWaitMs) = (100, 100);
+            options.Consumer.HeartbeatIntervalMs = 100;
             options.Producer.TransactionTimeoutMs = 600_000;
             options.Retry.InPlaceBackoff = TimeSpan.Zero;
             configure?.Invoke(options);

@@ -136,16 +136,16 @@ public sealed class TopicChecksTests : ShopFixture
         Instance shop = await StartAsync(streams => streams.From<string, string>("in").To("out"), configure: Quiet);
         await shop.IdleAsync();
         await Kafka.Admin.CreatePartitionsAsync("in", 3, cancellationToken: Token);
-        await SendAsync([new("in", A, "new") { Partition = 2 }]);
 
         await AdvanceUntilAsync(() => Task.FromResult(shop.Status.Partitions.Count == 3));
+        await SendAsync([new("in", A, "new") { Partition = 2 }]);
         await shop.IdleAsync();
         Assert.Equal("new", await ReadOutputAsync<string>());
     }
 
     /// <summary>Skipping time costs a step for each request.</summary>
     private static void Quiet(StreamsOptions options) =>
-        (options.Consumer.HeartbeatIntervalMs, options.Consumer.FetchMaxWaitMs) = (null, null);
+        (options.Consumer.HeartbeatIntervalMs, options.Consumer.FetchMaxWaitMs) = (1000, 500);
 
     private async Task AdvanceUntilAsync(Func<Task<bool>> condition)
     {
