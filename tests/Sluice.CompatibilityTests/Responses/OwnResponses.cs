@@ -13,6 +13,7 @@ internal static class OwnResponses
         ["Produce: snappy bit and plain data"] = "as with gzip",
         ["Produce: lz4 bit and plain data"] = "as with gzip",
         ["Produce: zstd bit and plain data"] = "as with gzip",
+        ["Fetch: eighty bytes of the partition"] = "it ends with a whole batch; Kafka adds a part of the next",
         ["Metadata: neither name nor id"] = "42 says what is wrong; Kafka fails with an unknown error",
         ["IncrementalAlterConfigs: alter: broker '1' log.cleaner.threads=0"] = "Kafka's text is that of a division by zero",
         ["OffsetForLeaderEpoch: epoch 9"] = LaterEpoch,
