@@ -27,6 +27,9 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
     /// <summary>The id of a replica that is not one, but may ask all of them, as tools for debugging do.</summary>
     private const int AnyReplica = -2;
 
+    /// <summary>A new step changes the thread, which takes much longer than a search that reads nothing.</summary>
+    private const int MaxPartitionsPerStep = 64;
+
     public override ApiKey Key => ApiKey.ListOffsets;
 
     protected override void Handle(RequestContext context, BrokerView view, ListOffsetsRequest request)
@@ -64,23 +67,25 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
     };
 
     /// <summary>
-    /// Returns null after each partition, because it may have a large batch to decompress, and the response at the end. It names each topic
+    /// Returns null after each partition whose batches were read, as they may be large, and the response at the end. It names each topic
     /// and partition once. A partition that the request names twice is refused, because the client could not tell the two results apart.
     /// </summary>
     private static IEnumerable<ListOffsetsResponse?> Search(
         RequestContext context, BrokerView view, ListOffsetsRequest request, RemoteListOffsets? remote)
     {
         var response = new ListOffsetsResponse { Topics = new List<ListOffsetsResponseTopic>(request.Topics.Count) };
+        int searched = 0;
         foreach (IGrouping<string, ListOffsetsRequestTopic> topic in request.Topics.GroupBy(topic => topic.Name))
         {
             var found = new ListOffsetsResponseTopic { Name = topic.Key };
             bool isAllowed = view.AccessOf(context).AllowsTopic(topic.Key);
             foreach (var asked in topic.SelectMany(part => part.Partitions).GroupBy(one => one.PartitionIndex, SeededNumbers.Comparer))
             {
+                bool hasRead = false;
                 found.Partitions.Add(!isAllowed ? Refuse(asked.First(), ErrorCode.TopicAuthorizationFailed)
                     : asked.Count() > 1 ? Refuse(asked.First(), ErrorCode.InvalidRequest)
-                    : Find(context, view, request, topic.Key, asked.First(), remote));
-                yield return null;
+                    : Find(context, view, request, topic.Key, asked.First(), remote, ref hasRead));
+                if (hasRead || ++searched % MaxPartitionsPerStep == 0) yield return null;
             }
             if (found.Partitions.Count > 0) response.Topics.Add(found);
         }
@@ -89,7 +94,7 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
 
     private static ListOffsetsResponsePartition Find(
         RequestContext context, BrokerView view, ListOffsetsRequest request, string topic, ListOffsetsRequestPartition asked,
-        RemoteListOffsets? remote)
+        RemoteListOffsets? remote, ref bool hasRead)
     {
         if (!IsServed(asked.Timestamp, context.ApiVersion)) return Refuse(asked, ErrorCode.UnsupportedVersion);
         ErrorCode error = view.Topics.FindPartition(topic, asked.PartitionIndex, out Partition? partition);
@@ -109,6 +114,7 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
         }
 
         question.ReadRecords();
+        hasRead = question.Search is { HasReadBatches: true };
         question.Answer(result, TryLater(context));
         return result;
     }

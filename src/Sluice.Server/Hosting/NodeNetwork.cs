@@ -33,7 +33,7 @@ internal sealed class NodeNetwork
         Connections = new ConnectionAdmission(seams.Descriptors.Connections - forControllers);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), accounts.Overdraft);
         var log = new NetworkLog(seams.Loggers.Network, seams.Scheduler);
-        int workers = seams.Threads.AtStart(ThreadCounts.IoSetting, settings.Properties.ToDictionary());
+        int workers = CountWorkers(settings, seams);
         var loops = new ProcessorLoop[CountLoops(settings, seams)];
         int maxPlainBytes = (int)Math.Min(accounts.PlainBatches / (workers + loops.Length), Array.MaxLength);
         Pool = new BlockingPool(seams.Scheduler, workers, maxPlainBytes, accounts.PoolRequests, fault);
@@ -59,10 +59,7 @@ internal sealed class NodeNetwork
             loops[i].Start(seams.Scheduler, seams.Transport, lane, fault);
         }
         Loops = loops;
-        Acceptor = new Acceptor(loops, Connections, log, () => parts.View.Current.TopicSettings.Layers, parts.View.Current.LimitedHosts)
-        {
-            AddressRates = new AddressRates(settings.Quotas, address => parts.View.Current.ConnectionsPerSecond(address)),
-        };
+        Acceptor = CreateAcceptor(settings, parts, log);
     }
 
     /// <summary>Counts the connections of all listeners, also of those for controllers.</summary>
@@ -93,4 +90,13 @@ internal sealed class NodeNetwork
 
     /// <summary>Starts to accept connections, also those that clients have opened since the ports were opened.</summary>
     public void StartAccepting() => AcceptorLane = Acceptor.Start(_seams.Scheduler, _seams.Transport, _fault);
+
+    private static int CountWorkers(BrokerSettings settings, NodeSeams seams) =>
+        seams.Threads.AtStart(ThreadCounts.IoSetting, settings.Properties.ToDictionary());
+
+    private Acceptor CreateAcceptor(BrokerSettings settings, NodeParts parts, NetworkLog log) =>
+        new(Loops, Connections, log, () => parts.View.Current.TopicSettings.Layers, parts.View.Current.LimitedHosts)
+        {
+            AddressRates = new AddressRates(settings.Quotas, address => parts.View.Current.ConnectionsPerSecond(address)),
+        };
 }

@@ -39,6 +39,8 @@ internal sealed class MeasuredBroker
 
     public required GroupCoordinator Groups { get; init; }
 
+    public StuckOffsets StuckOffsets { get; } = new();
+
     public required ShareCoordinator ShareStates { get; init; }
 
     public required ShareDelivery Sharing { get; init; }

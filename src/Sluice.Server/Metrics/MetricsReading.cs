@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Server.Groups;
 using Sluice.Server.Metrics.Clients;
 
@@ -66,9 +67,9 @@ public sealed class MetricsReading
     internal List<(string Topic, PartitionReading Partition)> ShownPartitions => _shownPartitions ??= Reporters.ListPartitions(Node);
 
     /// <summary>Null if the node is only a controller.</summary>
-    internal EndRequests? Ends { get; init; }
+    internal MeasuredBroker? Broker { get; init; }
 
-    internal StuckOffsets StuckOffsets { get; init; } = null!;
+    internal Instant At { get; init; }
 
     internal bool HasAllGroups => Volatile.Read(ref _missingLoops) == 0;
 
@@ -100,7 +101,7 @@ public sealed class MetricsReading
     internal void OnRead(int coordinatorLane, CoordinatorReading coordinator)
     {
         Volatile.Write(ref _coordinators[coordinatorLane], coordinator);
-        if (Interlocked.Decrement(ref _missingLoops) == 0) Ends!.Find(this, OnAnswer);
+        if (Interlocked.Decrement(ref _missingLoops) == 0) Broker!.Ends.Find(this, OnAnswer);
     }
 
     /// <summary>Writes the metrics of the node. Returns the length after each value.</summary>

@@ -24,7 +24,6 @@ public sealed class NodeTelemetry
     private readonly MetadataDriver _metadata;
     private readonly IReadOnlyList<ProcessorLoop> _loops;
     private readonly TimeProvider _time;
-    private readonly StuckOffsets _stuckOffsets;
     private readonly Func<NodeState> _state;
     private readonly Instant _started;
     private readonly Lock _gate = new();
@@ -42,7 +41,6 @@ public sealed class NodeTelemetry
         _metadata = metadata;
         _loops = loops;
         _time = time;
-        _stuckOffsets = new StuckOffsets(_time);
         _state = state;
         _started = Clock.Now(time);
         _loopTimes = [.. loops.Select(static _ => new RecentCounts(BusyAndElapsed))];
@@ -118,8 +116,8 @@ public sealed class NodeTelemetry
         lock (_gate) node = ReadNow(view);
         var reading = new MetricsReading(Metrics, node, Broker?.Groups.LoopCount ?? 0, onComplete)
         {
-            Ends = Broker?.Ends,
-            StuckOffsets = _stuckOffsets,
+            Broker = Broker,
+            At = Clock.Now(_time),
         };
         _metadata.Lane.Post(lane => reading.OnRead(MetadataReading.Of(_metadata, lane)));
         Broker?.Groups.Read((loop, groups) => Broker.ShareStates.Read(loop, groups, reading.OnRead));

@@ -31,7 +31,7 @@ internal static class PartitionSumMetrics
 
     private static IEnumerable<Sample> CountStuck(MetricsReading reading)
     {
-        Func<string, GroupOffset, bool> isStuck = reading.StuckOffsets.Observe(reading);
+        Func<string, GroupOffset, bool> isStuck = reading.Broker!.StuckOffsets.Observe(reading);
         return AddUp(reading, (group, offset) => isStuck(group, offset) ? 1 : 0);
     }
 

@@ -7,7 +7,7 @@ namespace Sluice.Server.Metrics;
 /// Remembers from one reading to the next since when each lagging offset has stood still. Prometheus can't tell that from a topic's sum,
 /// which grows although one partition is stuck. It has at most one entry for each offset that the node stores. Any thread may use it.
 /// </summary>
-internal sealed class StuckOffsets(TimeProvider time)
+internal sealed class StuckOffsets
 {
     /// <summary>As in the alarm <c>SluiceGroupStuck</c>.</summary>
     private const long StuckMs = 5 * 60_000;
@@ -17,7 +17,7 @@ internal sealed class StuckOffsets(TimeProvider time)
     /// <summary>Notes the offsets of a reading, and returns a test for whether one of them is stuck.</summary>
     public Func<string, GroupOffset, bool> Observe(MetricsReading reading)
     {
-        Instant now = Clock.Now(time);
+        Instant now = reading.At;
         bool hasAllGroups = reading.HasAllGroups;
         Dictionary<(string Group, GroupOffset Offset), Instant> before = _since, lagging = [];
         foreach ((string Group, GroupOffset Offset) key in reading.Offsets)

@@ -48,6 +48,9 @@ public sealed class TimestampSearch
     /// <summary>True if the record may be in the remote store, so that the search belongs on a lane that may wait for it.</summary>
     public bool NeedsStore { get; }
 
+    /// <summary>False if <see cref="Run"/> has needed only the largest timestamps of the segments.</summary>
+    internal bool HasReadBatches { get; private set; }
+
     /// <summary>
     /// Returns the first record, from the log start on, whose timestamp is at least the one asked for, or the one with the largest
     /// timestamp; null if there is none. Waits for the disk. Searches again if compaction has replaced a segment meanwhile.
@@ -178,6 +181,7 @@ public sealed class TimestampSearch
     {
         long maxMs = MaxOf(segment).TimestampMs;
         if (maxMs < timestampMs && maxMs >= segment.SearchedMaxTimestampMs) return null;
+        HasReadBatches = true;
         try
         {
             using FileLease file = segment.Log.Acquire();
