@@ -19,6 +19,7 @@ internal static unsafe class SocketCalls
     private const int SoBufferLock = 72;
     private const int ProtocolTcp = 6;
     private const int TcpNoDelay = 1;
+    private const int TcpInfo = 11;
     private const int ProtocolIpv6 = 41;
     private const int Ipv6Only = 26;
     private const int MsgPeek = 2;
@@ -96,6 +97,16 @@ internal static unsafe class SocketCalls
 
     /// <summary>Lets the system tune both buffers again, although their sizes were set. Linux knows this since 5.15.</summary>
     internal static Errno UnlockBuffers(int descriptor) => SetOption(descriptor, SolSocket, SoBufferLock, 0);
+
+    /// <summary>Returns <c>tcpi_min_rtt</c>, or null if the system has not measured it.</summary>
+    internal static TimeSpan? MinRoundTrip(int descriptor)
+    {
+        const int words = 38; // of struct tcp_info, up to that field
+        uint* info = stackalloc uint[words];
+        uint length = words * sizeof(uint);
+        if (Libc.GetSockOpt(descriptor, ProtocolTcp, TcpInfo, info, &length) != 0 || length < words * sizeof(uint)) return null;
+        return info[words - 1] == uint.MaxValue ? null : TimeSpan.FromMicroseconds((long)info[words - 1]);
+    }
 
     internal static SysResult Receive(int descriptor, Span<byte> into, bool peeks = false)
     {

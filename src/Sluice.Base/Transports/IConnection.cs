@@ -47,6 +47,9 @@ public interface IConnection : IDisposable
     /// </summary>
     IoResult SendFile(IFileSource file, long position, int length);
 
+    /// <summary>Returns the shortest round trip to the peer so far, or null if the transport can't tell.</summary>
+    TimeSpan? FindRoundTrip() => null;
+
     /// <summary>
     /// Lifts the limit of <see cref="TransportSettings.SendBufferBytes"/>, as far as the system allows. A connection moves at most one
     /// send buffer in each round trip.

@@ -37,6 +37,7 @@ internal sealed class ClientConnection
     private bool _readable;
     private bool _sendBlocked;
     private bool _servesFollower;
+    private bool _hasFetched;
     private ColdSend? _coldSend;   // Reads the next bytes of a response from the disk.
     private ThrottleTimer? _throttle;
     private LoopAffinity _affinity;
@@ -513,6 +514,11 @@ internal sealed class ClientConnection
         {
             _servesFollower = true;
             if (Loop.Limits.GrowsSendBufferForFollowers) _socket.GrowSendBuffer();
+        }
+        else if (context.ApiKey == ApiKey.Fetch && !_hasFetched)
+        {
+            _hasFetched = true;
+            if (Loop.Limits.GrowsSendBufferForConsumer(_socket)) _socket.GrowSendBuffer();
         }
 
         if (context.ClosesFor is { } reason) CloseWhenSent(reason, dropsInProgress: true);

@@ -1,3 +1,4 @@
+using Sluice.Base.Transports;
 using Sluice.Server.Settings;
 
 namespace Sluice.Server.Network;
@@ -75,4 +76,11 @@ internal sealed record NetworkLimits(NetworkSettings Settings)
             : Math.Max(machineBytes / 10, Math.Min(machineBytes / 4, 2L * Settings.RequestMaxBytes));
         return Math.Max(wanted, MaxFrameBytes(ListenerKind.Controller));
     }
+
+    /// <summary>
+    /// True for a consumer, a mirror or a backup in another region: at 60 ms, the default would allow 3 MB a second. Nearby, the small
+    /// buffer is enough and costs less CPU time.
+    /// </summary>
+    public bool GrowsSendBufferForConsumer(IConnection socket) =>
+        GrowsSendBufferForFollowers && socket.FindRoundTrip()?.TotalMilliseconds >= 5;
 }

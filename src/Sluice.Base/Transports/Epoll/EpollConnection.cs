@@ -96,6 +96,8 @@ internal sealed class EpollConnection : IConnection
         return sent.Value == 0 ? new IoResult(IoStatus.FileTooShort, 0) : IoResult.Moved((int)sent.Value);
     }
 
+    public TimeSpan? FindRoundTrip() => _descriptor >= 0 ? SocketCalls.MinRoundTrip(_descriptor) : null;
+
     public void GrowSendBuffer()
     {
         if (_descriptor >= 0 && SocketCalls.UnlockBuffers(_descriptor) != Errno.None)

@@ -117,6 +117,9 @@ public sealed partial class TlsConnection : IConnection
     public void GrowSendBuffer() => _socket.GrowSendBuffer();
 
     /// <inheritdoc/>
+    public TimeSpan? FindRoundTrip() => _socket.FindRoundTrip();
+
+    /// <inheritdoc/>
     public void ShutdownSend()
     {
         if (IsUsable) SendEnd();

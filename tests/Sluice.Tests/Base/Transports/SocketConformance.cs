@@ -98,6 +98,15 @@ public abstract class SocketConformance : TransportConformance
     }
 
     [Fact]
+    public void Only_epoll_knows_the_round_trip_of_a_connection()
+    {
+        ITransport transport = With(new TransportSettings());
+        using var pair = new TransportPair(transport, Host);
+
+        Assert.Equal(transport is Sluice.Base.Transports.Epoll.EpollTransport, pair.Server.FindRoundTrip() > TimeSpan.Zero);
+    }
+
+    [Fact]
     public void A_send_buffer_can_grow_beyond_the_size_in_the_settings()
     {
         const int GrownBytes = 300 * 1024; // more than both buffers hold, although Linux doubles their sizes
