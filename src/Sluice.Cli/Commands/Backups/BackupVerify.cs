@@ -53,9 +53,10 @@ internal sealed class BackupVerify : FriendlyCommand
         using var work = new LongWork(run.Terminal, $"the files of the backup {manifest.Name}", HumanText.FormatSize);
         Chunk[] unread = [.. manifest.Chunks.Where(chunk => !intact.Contains(chunk))];
         work.Expect(unread.Sum(static chunk => chunk.Bytes));
+        using var chunks = new ChunkReader(folder.Read, unread);
         foreach (Chunk chunk in unread)
         {
-            folder.Read(chunk);
+            chunks.Read(chunk);
             intact.Add(chunk);
             work.Add(chunk.Bytes);
         }

@@ -42,7 +42,7 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
                 string? doubt = cut.ChooseSamples(logs.All);
                 if (!logs.Covers(image)) doubt = "partitions were being created, and are saved as empty";
                 if (doubt is not null && (++cuts < MinCuts || cutting.Elapsed < Patience)) continue;
-                SavedLog[] saved = [.. logs.All.Select(log => log.Finish(cut.FindLateCommits(log))), .. logs.Inherited];
+                SavedLog[] saved = [.. await logs.FinishAsync(cut), .. logs.Inherited];
                 return new Manifest(clusterId, time, Save(image), saved, DescribeOffline() ?? doubt);
             }
             catch (Exception e) when (MayPass(e))

@@ -14,6 +14,8 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
     /// <summary>A leader responds without records while tiered storage is slow. In a long backup, that happens often.</summary>
     private const int MaxEmptyResponses = 10;
 
+    private static readonly ParallelOptions Uploads = new() { MaxDegreeOfParallelism = 8 };
+
     private readonly ILookup<(string, int), SavedLog> _saved = (previous?.Logs ?? []).ToLookup(static log => (log.TopicId, log.Partition));
     private Dictionary<(Uuid, int), LogCopy> _logs = [];
     private MetadataImage _image = MetadataImage.Empty;
@@ -62,6 +64,18 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
 
     public Task CopyAsync(Dictionary<TopicPartition, long> ends) =>
         Task.WhenAll(All.GroupBy(log => FindState(log).Leader).Select(logs => Task.Run(() => CopyAsync(logs.Key, [.. logs], ends))));
+
+    /// <summary>Stores the last chunks of several partitions at once, because each takes a round trip to a bucket.</summary>
+    public async Task<SavedLog[]> FinishAsync(TransactionCut cut)
+    {
+        (LogCopy Log, HashSet<long> LateCommits)[] copies = [.. All.Select(log => (log, cut.FindLateCommits(log)))];
+        var saved = new SavedLog[copies.Length];
+
+        // An upload blocks, and a cloud's library needs the pool's threads to end it.
+        await Parallel.ForAsync(0, copies.Length, Uploads, async (i, token) => saved[i] = await Task.Factory.StartNew(
+            () => copies[i].Log.Finish(copies[i].LateCommits), token, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+        return saved;
+    }
 
     private static IEnumerable<TopicImage> ListTopics(MetadataImage image) =>
         image.Topics.ByName.Values.Where(static topic => IsSaved(topic.Name));

@@ -32,11 +32,13 @@ internal sealed class LogRestore(BackupFolder folder, RestorePlan plan, IDisk di
             orderby bytes descending
             select (topic, log, bytes);
         Work?.Expect(replicas.Sum(static replica => replica.bytes));
+        using var chunks = new ChunkReader(
+            folder.Read, replicas.Where(static replica => HasRecords(replica.topic)).SelectMany(static replica => replica.log.Chunks));
         foreach ((TopicImage topic, SavedLog log, long bytes) in replicas)
         {
             Target target = targets.MinBy(static one => one.Bytes)!;
             target.Bytes += bytes + 1;
-            WriteReplica(topic, log, target);
+            WriteReplica(topic, log, target, chunks);
         }
         foreach (Target target in targets)
         {
@@ -46,6 +48,8 @@ internal sealed class LogRestore(BackupFolder folder, RestorePlan plan, IDisk di
         }
         return targets.Sum(static target => target.Ends.Count);
     }
+
+    private static bool HasRecords(TopicImage topic) => topic.Name is not (InternalTopics.Offsets or InternalTopics.ShareStates);
 
     private static byte[] CreateBatch(long timestampMs, short type, IMessage key, short version, IMessage value)
     {
@@ -62,7 +66,7 @@ internal sealed class LogRestore(BackupFolder folder, RestorePlan plan, IDisk di
         return writer.Written.ToArray();
     }
 
-    private void WriteReplica(TopicImage topic, SavedLog log, Target target)
+    private void WriteReplica(TopicImage topic, SavedLog log, Target target, ChunkReader chunks)
     {
         var partition = new TopicPartition(topic.Name, log.Partition);
         string path = $"{target.Path}/{topic.Name}-{log.Partition}";
@@ -74,7 +78,7 @@ internal sealed class LogRestore(BackupFolder folder, RestorePlan plan, IDisk di
         using var writer = new SegmentWriter(path, log.Start);
         int epoch = topic.Partitions[log.Partition].LeaderEpoch;
         if (topic.Name == InternalTopics.Offsets) WriteOffsets(log, writer, epoch);
-        else if (topic.Name != InternalTopics.ShareStates) WriteRecords(topic, log, writer, epoch);
+        else if (HasRecords(topic)) WriteRecords(topic, log, writer, epoch, chunks);
         foreach ((short type, IMessage key, IMessage value) in Shares.ListRecords(partition))
             writer.WriteNew(CreateBatch(backupMs, type, key, 0, value), writer.End, epoch);
         writer.Finish();
@@ -82,13 +86,13 @@ internal sealed class LogRestore(BackupFolder folder, RestorePlan plan, IDisk di
         (target.Starts[partition], target.Ends[partition]) = (log.Start, writer.End);
     }
 
-    private void WriteRecords(TopicImage topic, SavedLog log, SegmentWriter writer, int epoch)
+    private void WriteRecords(TopicImage topic, SavedLog log, SegmentWriter writer, int epoch, ChunkReader chunks)
     {
         SchemaRestore? schemas = topic.Partitions.Length == 1 ? new SchemaRestore(topic.Name) : null;
         HashSet<long> late = [.. log.LateCommits];
         foreach (Chunk chunk in log.Chunks)
         {
-            ReadOnlySpan<byte> bytes = folder.Read(chunk);
+            ReadOnlySpan<byte> bytes = chunks.Read(chunk);
             Work?.Add(chunk.Bytes);
             for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch); bytes = bytes[batch.Bytes.Length..])
             {
