@@ -13,7 +13,7 @@ internal sealed class RawRequest(ApiKey api, short version, byte[] body)
         BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
         if (connection.Versions.Choose(api, version, address) != version) throw ClientErrors.UnsupportedApi(address, api);
         var frame = new RequestFrame(api, version, runtime.Settings.ClientId);
-        frame.Writer.WriteRaw(body);
+        frame.WriteBlock(body);
         Task<ResponseFrame> sent =
             await connection.SendAsync(frame, runtime.Settings.RequestTimeout, cancellationToken).Stay();
         using ResponseFrame response = await sent.WaitOrDisposeAsync(cancellationToken).Stay();

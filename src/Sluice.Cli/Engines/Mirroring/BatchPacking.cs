@@ -16,7 +16,7 @@ internal static class BatchPacking
     /// <summary>For Sluice: the batches as they are, without their producers, and empty batches between them.</summary>
     public static PartitionWrite PackWithGaps(FetchedBatches committed, OffsetSync from)
     {
-        using var bytes = new BoundedBuffer(int.MaxValue);
+        List<Memory<byte>> parts = [];
         (long next, long records) = (from.Source, 0);
         long end = Math.Min(committed.End, from.Source + MaxGap);
         foreach ((RecordBatchHeader header, Memory<byte> batch) in committed.Batches.TakeWhile(one => one.Header.BaseOffset < end))
@@ -24,22 +24,25 @@ internal static class BatchPacking
             FillUpTo(header.BaseOffset);
             RecordBatchEdit.SetOffsetAndEpoch(batch.Span, header.BaseOffset + from.Shift, -1);
             RecordBatchEdit.SetProducer(batch.Span, -1, -1);
-            Write(batch.Span);
+            parts.Add(batch);
             (next, records) = (header.NextOffset, records + header.RecordCount);
         }
         FillUpTo(end);
-        return new PartitionWrite(bytes.Written.ToArray(), records, next, next - from.Source);
+        long size = parts.Sum(static part => (long)part.Length);
+        byte[] bytes = size <= Array.MaxLength ? GC.AllocateUninitializedArray<byte>((int)size) : throw FetchedBatches.Damaged(from.Source);
+        Memory<byte> rest = bytes;
+        foreach (Memory<byte> part in parts)
+        {
+            part.CopyTo(rest);
+            rest = rest[part.Length..];
+        }
+        return new PartitionWrite(bytes, records, next, next - from.Source);
 
         void FillUpTo(long offset)
         {
             if (offset <= next) return;
-            Write(CopiedBatches.CreateGap(next + from.Shift, (int)(offset - next)));
+            parts.Add(CopiedBatches.CreateGap(next + from.Shift, (int)(offset - next)));
             next = offset;
-        }
-
-        void Write(ReadOnlySpan<byte> batch)
-        {
-            if (!bytes.TryWrite(batch)) throw FetchedBatches.Damaged(next);
         }
     }
 

@@ -81,8 +81,9 @@ internal sealed class Mirror(MirrorContext context)
         }
         var logs = _survey.Logs.Where(static log => !log.IsStopped).ToLookup(static log => log.IsVerified && log.Topic.IsConfigured);
         TimeSpan interval = logs.Contains(false) && ShortRound < _options.Interval ? ShortRound : _options.Interval;
-        await Task.WhenAll(logs[true].GroupBy(log => context.Source.Find(log.Partition)?.Leader)
-            .Select(some => new RecordCopy(context, [.. some]).RunAsync(interval, stop)));
+        var byLeader = logs[true].ToLookup(log => context.Source.Find(log.Partition)?.Leader);
+        await Task.WhenAll(byLeader.Select(
+            some => new RecordCopy(context, [.. some], FetchSizes.Share(FetchSizes.HeapBytes, byLeader.Count)).RunAsync(interval, stop)));
         await SetStartsAsync();
         await SaveAsync();
     }

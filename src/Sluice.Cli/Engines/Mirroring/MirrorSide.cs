@@ -99,11 +99,16 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         (await ListOffsetsAsync([partition], which)).TryGetValue(partition, out long offset) ? offset : throw Unavailable(partition);
 
     /// <summary>Fetches partitions of one leader, up to their first open transactions.</summary>
+    public Task<Dictionary<TopicPartition, FetchResponsePartition>> FetchAsync(
+        IReadOnlyList<TopicPartitionOffset> positions, int waitMs, int bytes = PartitionBytes) =>
+        FetchAsync(positions, waitMs, _ => bytes, Math.Max(bytes, NodeLink.FetchBytes));
+
+    /// <summary>The same with a limit for each of the positions, by its index, and one for the response.</summary>
     public async Task<Dictionary<TopicPartition, FetchResponsePartition>> FetchAsync(
-        IReadOnlyList<TopicPartitionOffset> positions, int waitMs, int bytes = PartitionBytes)
+        IReadOnlyList<TopicPartitionOffset> positions, int waitMs, Func<int, int> partitionBytes, int responseBytes)
     {
-        var request = new FetchRequest { MaxWaitMs = waitMs, MinBytes = 1, MaxBytes = NodeLink.FetchBytes, IsolationLevel = 1 };
-        foreach (TopicPartitionOffset one in positions)
+        var request = new FetchRequest { MaxWaitMs = waitMs, MinBytes = 1, MaxBytes = responseBytes, IsolationLevel = 1 };
+        foreach ((int index, TopicPartitionOffset one) in positions.Index())
         {
             // The order says who is served first, so a topic may come several times.
             if (request.Topics.Count == 0 || request.Topics[^1].Topic != one.Topic) request.Topics.Add(new() { Topic = one.Topic });
@@ -112,7 +117,7 @@ internal sealed class MirrorSide(KafkaClient client, string name)
                 Partition = one.Partition,
                 FetchOffset = one.Offset,
                 CurrentLeaderEpoch = one.LeaderEpoch,
-                PartitionMaxBytes = bytes,
+                PartitionMaxBytes = partitionBytes(index),
             });
         }
         NodeLink link = LinkToLeader(positions[0].TopicPartition) with { Client = waitMs > 0 ? Fetcher ?? client : client };

@@ -51,6 +51,12 @@ internal sealed class MirroredPartition(TopicPartition partition, MirroredTopic 
     /// <summary>When a fetch last returned batches.</summary>
     public long ServedAt { get; set; }
 
+    /// <summary>The limit for its next fetch. After a failure it is small again, because the size may have been the reason.</summary>
+    public int FetchBytes { get; set; } = MirrorSide.PartitionBytes;
+
+    /// <summary>True if the last batches that it got were not all that the source had.</summary>
+    public bool IsBehind { get; set; }
+
     public long FetchOffset => Math.Max(SourceStart, State?.Map.Last.Source ?? 0);
 
     public long Lag => Math.Max(0, SourceEnd - FetchOffset);
@@ -59,7 +65,7 @@ internal sealed class MirroredPartition(TopicPartition partition, MirroredTopic 
 
     public void MarkVerified() => _seenAt = Stopwatch.GetTimestamp();
 
-    public void MarkUnverified() => _seenAt = null;
+    public void MarkUnverified() => (_seenAt, FetchBytes) = (null, MirrorSide.PartitionBytes);
 
     public void OnWritten(PartitionWrite write)
     {

@@ -25,6 +25,9 @@ internal sealed class MirroredTopic(string name, MirrorReport report)
     /// <summary>The target's <c>max.message.bytes</c>.</summary>
     public int MaxBatchBytes { get; set; }
 
+    /// <summary>The size up to which batches may be joined. It also holds once the target has got the source's settings.</summary>
+    public int MaxJoinedBytes { get; set; }
+
     /// <summary>For how many rounds in a row the source has lacked it. A broker that has just started may not know it yet.</summary>
     public int Misses { get; set; }
 

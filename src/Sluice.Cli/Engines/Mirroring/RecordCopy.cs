@@ -1,47 +1,91 @@
 using System.Diagnostics;
 using Sluice.Protocol.Messages;
-using Sluice.Protocol.Records;
 
 namespace Sluice.Cli.Engines.Mirroring;
 
 /// <summary>
-/// Copies the partitions of one broker of the source. It holds one fetch at a time, which bounds its memory. It repeats nothing: a
-/// partition whose request fails is left to the next <see cref="LogComparison"/>.
+/// Copies the partitions of one broker of the source. While it writes one fetch, the next is under way, so it holds at most two of
+/// <paramref name="maxFetchBytes"/>. It repeats nothing: a partition whose request fails is left to the next <see cref="LogComparison"/>.
 /// </summary>
-internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> logs)
+internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> logs, int maxFetchBytes)
 {
     private const int MaxWaitMs = 250;
 
-    private readonly SharedProducer _producer = new(context.Source.Id);
+    private readonly TargetWriter _writer = new(context);
+    private Fetch? _ahead;
 
-    /// <summary>Copies for one interval.</summary>
+    /// <summary>Copies for one interval. What was fetched ahead by then is still written.</summary>
     public async Task RunAsync(TimeSpan interval, CancellationToken stop)
     {
         long start = Stopwatch.GetTimestamp();
         do
         {
             logs.RemoveAll(log => !log.IsVerified || (context.Options.EndsWhenCaughtUp && log.IsCaughtUp));
-            if (logs.Count == 0) return;
-            if (!await context.Report.TryAsync(CopyAsync)) logs.ForEach(static log => log.MarkUnverified());
+            if (logs.Count == 0) break;
+            if (!await context.Report.TryAsync(() => CopyAsync(GoesOn))) logs.ForEach(static log => log.MarkUnverified());
         }
-        while (!stop.IsCancellationRequested && Stopwatch.GetElapsedTime(start) < interval);
+        while (GoesOn() || _ahead is not null);
+
+        // Otherwise the unused fetches of failing rounds could pile up.
+        if (_ahead is { } unused) await context.Report.TryAsync(() => unused.Response);
+
+        bool GoesOn() => !stop.IsCancellationRequested && Stopwatch.GetElapsedTime(start) < interval;
     }
 
     /// <summary>Sends no leader epoch if the topic has no id: such old brokers may report epochs that their own leaders refuse.</summary>
-    private static TopicPartitionOffset Locate(MirroredPartition log) =>
-        new(log.Partition.Topic, log.Partition.Partition, log.FetchOffset, log.State!.SourceId is null ? -1 : log.LeaderEpoch);
+    private static TopicPartitionOffset Locate(MirroredPartition log, long offset) =>
+        new(log.Partition.Topic, log.Partition.Partition, offset, log.State!.SourceId is null ? -1 : log.LeaderEpoch);
 
-    private async Task CopyAsync()
+    private async Task CopyAsync(Func<bool> goesOn)
+    {
+        Fetch fetch = _ahead ?? BeginFetch(logs.ToDictionary(static log => log, static log => log.FetchOffset));
+        _ahead = null;
+        List<PendingWrites> pending = await PackAsync(fetch);
+        if (goesOn()) _ahead = FetchAhead(pending);
+        await _writer.WriteAsync(pending);
+        TimeSpan elapsed = Stopwatch.GetElapsedTime(fetch.SentAt);
+        foreach (PendingWrites writes in pending.Where(static writes => writes.Log.IsVerified))
+            writes.Log.FetchBytes = FetchSizes.After(writes.FetchedBytes, elapsed);
+    }
+
+    private Fetch BeginFetch(Dictionary<MirroredPartition, long> offsets)
     {
         // Only the first partition with records is sure to get a large batch, so those that were served go to the back.
+        MirroredPartition[] order = [.. offsets.Keys.OrderBy(static log => log.ServedAt)];
+        TopicPartitionOffset[] positions = [.. order.Select(log => Locate(log, offsets[log]))];
         int waitMs = (int)Math.Clamp(context.Options.Interval.TotalMilliseconds, 1, MaxWaitMs);
-        var fetched = await context.Source.FetchAsync([.. logs.OrderBy(static log => log.ServedAt).Select(Locate)], waitMs);
+        int bytes = Math.Min(maxFetchBytes, Math.Max(NodeLink.FetchBytes, order.Max(static log => log.FetchBytes)));
+
+        // Partitions that are behind share the response, because the target writes them side by side.
+        int share = Math.Max(MirrorSide.PartitionBytes, bytes / Math.Max(1, order.Count(static log => log.IsBehind)));
+        var response = context.Source.FetchAsync(positions, waitMs, i => Math.Min(share, order[i].FetchBytes), bytes);
+        return new Fetch(offsets, Stopwatch.GetTimestamp(), response);
+    }
+
+    /// <summary>Begins the fetch that follows if all writes succeed. Returns null if no partition is known to have more.</summary>
+    private Fetch? FetchAhead(List<PendingWrites> pending)
+    {
+        var ends = pending.ToDictionary(static writes => writes.Log, static writes => writes.SourceEnd);
+        Dictionary<MirroredPartition, long> offsets = [];
+        foreach (MirroredPartition log in logs.Where(static log => log.IsVerified))
+        {
+            long offset = Math.Max(log.FetchOffset, ends.GetValueOrDefault(log));
+            if (!context.Options.EndsWhenCaughtUp || offset < log.InitialSourceEnd) offsets[log] = offset;
+        }
+        return pending.Count > 0 && offsets.Keys.Any(static log => log.IsBehind) ? BeginFetch(offsets) : null;
+    }
+
+    private async Task<List<PendingWrites>> PackAsync(Fetch fetch)
+    {
+        var fetched = await fetch.Response;
 
         // Only if no partition has got records, it is not the limit of the response that has left one out.
         bool isEmpty = fetched.Values.All(static partition => partition.Records is not { Length: > 0 });
         SchemaGate? caughtUp = null;
-        List<Load> loads = [];
-        foreach (MirroredPartition log in logs)
+        List<PendingWrites> pending = [];
+
+        // What was fetched ahead is of use only where the writes before it have arrived.
+        foreach (MirroredPartition log in logs.Where(log => fetch.Offsets.GetValueOrDefault(log, -1) == log.FetchOffset))
         {
             try
             {
@@ -56,19 +100,15 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
                     (caughtUp ?? context.Schemas.Gate).Check(ids);
                     log.PassedIds.Add(ids);
                 }
-                loads.Add(new Load(log, new(Pack(log, committed))));
+                pending.Add(Pack(log, committed, one.Records?.Length ?? 0));
             }
             catch (Exception e) when (log.TryHandle(e))
             {
                 // The other partitions go on.
             }
         }
-        await Task.WhenAll(loads.GroupBy(load => (context.Target.Find(load.Log.Partition)?.Leader, load.Log.State!.KeepsGaps))
-            .Select(async some =>
-            {
-                if (await context.Report.TryAsync(() => WriteAsync([.. some], some.Key.KeepsGaps))) return;
-                foreach (Load load in some) load.Log.MarkUnverified();
-            }));
+        fetched.Clear(); // the writes have copies, and may take long
+        return pending;
     }
 
     /// <summary>Finds out why a fetch has got none of the offsets before <paramref name="end"/>.</summary>
@@ -84,6 +124,7 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
     {
         log.MarkVerified();
         log.SourceEnd = fetched.HighWatermark;
+        log.IsBehind &= from < fetched.LastStableOffset;
         CopyState state = log.State!;
         if (fetched.Records is not { Length: > 0 } && from == state.Map.Last.Source)
         {
@@ -92,79 +133,20 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
             return null;
         }
         var committed = new FetchedBatches(fetched, from);
+        log.IsBehind = committed.End < fetched.LastStableOffset;
         return committed.End == state.Map.Last.Source ? null : committed;
     }
 
-    private static List<PartitionWrite> Pack(MirroredPartition log, FetchedBatches committed)
+    private static PendingWrites Pack(MirroredPartition log, FetchedBatches committed, int fetchedBytes)
     {
         CopyState state = log.State!;
         (log.State, log.ServedAt) = (state with { Mark = committed.Last ?? state.Mark }, Stopwatch.GetTimestamp());
-        return state.KeepsGaps
-            ? [BatchPacking.PackWithGaps(committed, state.Map.Last)]
-            : BatchPacking.PackDensely(committed, log.Topic.MaxBatchBytes);
+        if (state.KeepsGaps) return new(log, [BatchPacking.PackWithGaps(committed, state.Map.Last)], fetchedBytes, mayPipeline: false);
+        List<PartitionWrite> writes = BatchPacking.PackDensely(committed, log.Topic.MaxBatchBytes);
+        bool mayPipeline = PendingWrites.MayPipeline(writes, log.Topic.IsCompacted, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        return new(log, BatchJoining.Join(writes, log.Topic.MaxJoinedBytes, recompresses: !mayPipeline), fetchedBytes, mayPipeline);
     }
 
-    private async Task WriteAsync(List<Load> loads, bool keepsGaps)
-    {
-        if (!keepsGaps) await CheckEndsAsync(loads);
-        while (true)
-        {
-            loads.RemoveAll(static load => !load.Log.IsVerified);
-            foreach ((MirroredPartition log, Queue<PartitionWrite> writes) in loads)
-            {
-                if (writes.TryPeek(out PartitionWrite? next) && next.Bytes.Length == 0) log.OnWritten(writes.Dequeue());
-            }
-            loads.RemoveAll(static load => load.Writes.Count == 0);
-            if (loads.Count == 0) return;
-            var results = await context.Target.ProduceAsync([.. loads.Select(PrepareWrite)], keepsGaps ? CopiedBatches.Acks : (short)-1);
-            foreach ((MirroredPartition log, Queue<PartitionWrite> writes) in loads)
-                OnResult(log, writes.Dequeue(), results[log.Partition]);
-        }
-    }
-
-    /// <summary>Sequence numbers say nothing about other producers, and a broker forgets those of a producer that was idle.</summary>
-    private async Task CheckEndsAsync(List<Load> loads)
-    {
-        var ends = await context.Target.ListOffsetsAsync(loads.Select(static load => load.Log.Partition), MirrorSide.Latest);
-        foreach ((MirroredPartition log, _) in loads)
-        {
-            if (ends.GetValueOrDefault(log.Partition, -1) != log.State!.Map.Last.Target) log.MarkUnverified();
-        }
-    }
-
-    private (TopicPartition, byte[]) PrepareWrite(Load load)
-    {
-        (CopyState state, byte[] bytes) = (load.Log.State!, load.Writes.Peek().Bytes);
-        if (state.KeepsGaps) return (load.Log.Partition, bytes);
-        (long id, int sequence) = _producer.Identify(state.Map.Last.Target, state.SequenceBase);
-        RecordBatchEdit.SetOffsetAndEpoch(bytes, 0, -1);
-        RecordBatchEdit.SetProducer(bytes, id, sequence);
-        return (load.Log.Partition, bytes);
-    }
-
-    private void OnResult(MirroredPartition log, PartitionWrite write, ProduceResponsePartitionResponse result)
-    {
-        long end = log.State!.Map.Last.Target;
-
-        // Before Kafka 2.5, a producer that the broker has forgotten must begin with the sequence number 0.
-        if (result.ErrorCode == (short)ErrorCode.UnknownProducerId) log.State = log.State with { SequenceBase = end };
-        try
-        {
-            if ((ErrorCode)result.ErrorCode is ErrorCode.OffsetOutOfRange or ErrorCode.OutOfOrderSequenceNumber)
-                throw new ClusterChangedException($"{log.Partition} has changed on the target. Does another mirror or a producer run?");
-            context.Target.ThrowIfFailed(result.ErrorCode, log.Partition);
-
-            // Kafka responds to a duplicate with an append time. The batch that it has kept may have other records, if the source was
-            // compacted since.
-            bool isDuplicate = result.LogAppendTimeMs >= 0 && !log.Topic.HasAppendTime;
-            if (result.BaseOffset != end || isDuplicate) log.MarkUnverified();
-            else log.OnWritten(write);
-        }
-        catch (Exception e) when (log.TryHandle(e))
-        {
-            // The other partitions go on.
-        }
-    }
-
-    private sealed record Load(MirroredPartition Log, Queue<PartitionWrite> Writes);
+    private sealed record Fetch(
+        Dictionary<MirroredPartition, long> Offsets, long SentAt, Task<Dictionary<TopicPartition, FetchResponsePartition>> Response);
 }

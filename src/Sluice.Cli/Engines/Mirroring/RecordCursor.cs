@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.IO.Hashing;
 using Sluice.Protocol.Records;
 
@@ -6,8 +7,12 @@ namespace Sluice.Cli.Engines.Mirroring;
 /// <summary>Walks over the committed records of a partition between two offsets, in order to compare or count them.</summary>
 internal sealed class RecordCursor(MirrorSide side, TopicPartition partition, long from, long end = long.MaxValue)
 {
+    /// <summary>Up to 16 cursors read at once, but each holds a quarter of what a <see cref="RecordCopy"/> does.</summary>
+    private static readonly int MaxFetchBytes = FetchSizes.Share(FetchSizes.HeapBytes, readers: 4);
+
     private readonly Queue<Memory<byte>> _batches = [];
     private readonly Queue<RecordFingerprint> _records = [];
+    private int _fetchBytes = MirrorSide.PartitionBytes;
 
     /// <summary>The log has been fetched up to here.</summary>
     public long Reached { get; private set; } = from;
@@ -28,7 +33,11 @@ internal sealed class RecordCursor(MirrorSide side, TopicPartition partition, lo
     private async Task<bool> TryFetchAsync()
     {
         if (Reached >= end) return false;
-        FetchedBatches committed = await side.ReadAsync(partition, Reached) ?? throw side.Unavailable(partition);
+        long start = Stopwatch.GetTimestamp();
+        FetchedBatches committed = await side.ReadAsync(partition, Reached, _fetchBytes) ?? throw side.Unavailable(partition);
+
+        // The size only doubles, because the caller may stop at any record.
+        _fetchBytes = Math.Min(Math.Min(2 * _fetchBytes, MaxFetchBytes), FetchSizes.After(_fetchBytes, Stopwatch.GetElapsedTime(start)));
         foreach (var batch in committed.Batches.TakeWhile(one => one.Header.BaseOffset < end)) _batches.Enqueue(batch.Bytes);
         HasSeenProducers |= committed.HasProducers;
         Reached = committed.End;

@@ -66,6 +66,9 @@ internal sealed class SettingsCopy(MirrorContext context)
     private static int ReadNumber(Settings settings, string name) =>
         int.TryParse(Read(settings, name), CultureInfo.InvariantCulture, out int number) ? number : 0;
 
+    private static int FindLargestBatch(Settings settings) =>
+        Math.Min(ReadNumber(settings, MaxBytes), ReadNumber(settings, "segment.bytes"));
+
     private static bool KeepsAsMuch(string name, string wanted, string present) => name == Policy
         ? wanted.Split(',', StringSplitOptions.TrimEntries).All(one => present.Contains(one, StringComparison.Ordinal))
         : ParseLimit(wanted) >= ParseLimit(present);
@@ -78,6 +81,7 @@ internal sealed class SettingsCopy(MirrorContext context)
         topic.IsCompacted |= (Read(source, Policy) + Read(target, Policy)).Contains("compact", StringComparison.Ordinal);
         topic.HasAppendTime = Read(target, TimeType) == "LogAppendTime";
         topic.MaxBatchBytes = ReadNumber(target, MaxBytes);
+        topic.MaxJoinedBytes = Math.Min(FindLargestBatch(source), FindLargestBatch(target));
         topic.IsDescribed = true;
         if (context.Options is { IsDryRun: true, CopiesSettings: true }) topic.PlannedSettings = [.. Compare(topic.Name, source, target)];
         if (!changes) return;
