@@ -12,7 +12,7 @@ internal sealed record TieredCell(string Name, int Partitions, int Batches, int 
 {
     public static IEnumerable<Cell> All => new TieredCell[]
     {
-        new("tiered-small", Partitions: 1, Batches: 24 * 16, 64 << 10, RoundTripMs: 40),
+        new("tiered-small", Partitions: 1, Batches: 24 * 16, 64 << 10, RoundTripMs: 40) { IsWarm = true },
         new("tiered-many", Partitions: 300, Batches: 1, 3 << 10, RoundTripMs: 100),
         new("tiered-tight", Partitions: 150, Batches: 16, 256 << 10, RoundTripMs: 40) { SegmentMiB = 4, HeapMiB = 384 },
         new("tiered-idle", Partitions: 30, Batches: 1, 3 << 10, RoundTripMs: 0) { IsIdle = true },
@@ -22,6 +22,9 @@ internal sealed record TieredCell(string Name, int Partitions, int Batches, int 
 
     /// <summary>The default is the heap in the Helm chart's default pod.</summary>
     public int HeapMiB { get; init; } = 1536;
+
+    /// <summary>True if another topic is read first, so that the start of the node does not count.</summary>
+    public bool IsWarm { get; init; }
 
     /// <summary>True if nobody reads, and the listings are counted.</summary>
     public bool IsIdle { get; init; }

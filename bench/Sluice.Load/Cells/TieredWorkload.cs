@@ -20,7 +20,7 @@ internal sealed class TieredWorkload(TieredCell cell, ServerSource source, RunPl
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private readonly FarStore _store = FarStore.Start(roundTripMs: 0);
-    private readonly string _topic = place.NextTopic();
+    private readonly string[] _topics = cell.IsWarm ? [place.NextTopic(), place.NextTopic()] : [place.NextTopic()];
     private readonly long _end = (long)cell.Batches * Requests.RecordCount(cell.BatchBytes);
     private Server? _server;
 
@@ -31,16 +31,8 @@ internal sealed class TieredWorkload(TieredCell cell, ServerSource source, RunPl
             .. _store.Settings, $"remote.log.manager.task.interval.ms={(cell.IsIdle ? IdleIntervalMs : 1_000)}",
             "log.retention.check.interval.ms=500", .. place.Settings(source),
         ]);
-        using var node = new AdminConnection(_server.Endpoint);
-        node.CreateEmptyTopic(
-            _topic, cell.Partitions,
-            ("remote.storage.enable", "true"), ("local.retention.ms", "2000"), ("segment.bytes", $"{cell.SegmentMiB << 20}"));
-        for (int partition = 0; partition < cell.Partitions; partition++)
-        {
-            byte[] batch = Requests.Batch(cell.BatchBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-            for (int i = 0; i < cell.Batches; i++) node.Produce(_topic, partition, batch);
-        }
-        AwaitTiered();
+        Array.ForEach(_topics, Fill);
+        Array.ForEach(_topics, AwaitTiered);
         _store.Proxy.RoundTripMs = cell.RoundTripMs;
     }
 
@@ -49,14 +41,15 @@ internal sealed class TieredWorkload(TieredCell cell, ServerSource source, RunPl
         if (cell.IsIdle) return;
         _server!.Node.StopInOrder();
         _server.Node.Launch(isProbed: false, (long)cell.HeapMiB << 20);
-        AwaitTiered();
+        Array.ForEach(_topics, AwaitTiered);
+        if (cell.IsWarm) ReadAll(_topics[1]);
     }
 
     public Sample Run()
     {
         Node[] nodes = [_server!.Node];
         ProcessReading before = ProcessReading.Of(nodes);
-        Sample sample = cell.IsIdle ? CountListings() : ReadAll();
+        Sample sample = cell.IsIdle ? CountListings() : ReadAll(_topics[0]);
         return sample with { Server = ServerReading.Since(before, nodes) };
     }
 
@@ -66,10 +59,23 @@ internal sealed class TieredWorkload(TieredCell cell, ServerSource source, RunPl
         _store.Dispose();
     }
 
-    private void AwaitTiered()
+    private void Fill(string topic)
+    {
+        using var node = new AdminConnection(_server!.Endpoint);
+        node.CreateEmptyTopic(
+            topic, cell.Partitions,
+            ("remote.storage.enable", "true"), ("local.retention.ms", "2000"), ("segment.bytes", $"{cell.SegmentMiB << 20}"));
+        for (int partition = 0; partition < cell.Partitions; partition++)
+        {
+            byte[] batch = Requests.Batch(cell.BatchBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            for (int i = 0; i < cell.Batches; i++) node.Produce(topic, partition, batch);
+        }
+    }
+
+    private void AwaitTiered(string topic)
     {
         using AdminConnection node = _server!.Node.AwaitAdmin();
-        if (!Until.Holds(() => node.ListOffsets(_topic, cell.Partitions, TopicRequests.EarliestLocal).Min() == _end, Patience))
+        if (!Until.Holds(() => node.ListOffsets(topic, cell.Partitions, TopicRequests.EarliestLocal).Min() == _end, Patience))
             throw new TimeoutException($"the records have not left the disk:\n{_server.Node.LastWords()}");
     }
 
@@ -83,7 +89,7 @@ internal sealed class TieredWorkload(TieredCell cell, ServerSource source, RunPl
     }
 
     /// <summary>Fetches with the limits of Java's consumer.</summary>
-    private Sample ReadAll()
+    private Sample ReadAll(string topic)
     {
         using var node = new AdminConnection(_server!.Endpoint);
         long[] offsets = new long[cell.Partitions];
@@ -92,7 +98,7 @@ internal sealed class TieredWorkload(TieredCell cell, ServerSource source, RunPl
         while (offsets.Min() < _end)
         {
             if (watch.Elapsed > Patience) throw new TimeoutException($"the records don't arrive:\n{_server.Node.LastWords()}");
-            var request = new FetchRequest { MaxWaitMs = 500, MinBytes = 1, MaxBytes = 50 << 20, Topics = [new() { Topic = _topic }] };
+            var request = new FetchRequest { MaxWaitMs = 500, MinBytes = 1, MaxBytes = 50 << 20, Topics = [new() { Topic = topic }] };
             foreach ((int partition, long offset) in offsets.Index())
                 request.Topics[0].Partitions.Add(new() { Partition = partition, FetchOffset = offset, PartitionMaxBytes = 1 << 20 });
             foreach (var fetched in node.Ask<FetchResponse>(ApiKey.Fetch, Requests.FetchVersion, request).Responses[0].Partitions)

@@ -13,6 +13,7 @@ internal static class CachedRemoteRead
     /// </summary>
     public static bool TryRead(LogState state, ref long offset, int maxBytes, bool wholeFirstBatch, long upperOffset, out LogRead read)
     {
+        state.Remote?.ReadAheadEnd = state.LocalStartOffset;
         while (offset < state.LocalStartOffset)
         {
             read = LogRead.InStore(offset);

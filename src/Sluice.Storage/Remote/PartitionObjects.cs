@@ -63,15 +63,11 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
         if (checker.FirstWrong is { } wrong) throw Damaged(segment, wrong.Position);
     }
 
-    /// <summary>Returns the trailer from the cache, or brings it there.</summary>
+    /// <summary>Returns the trailer from the cache, or brings it there. The chunk of a small segment comes with it.</summary>
     public SegmentTrailer LoadTrailer(RemoteSegment segment)
     {
         if (segment.Trailer is { } known) return known;
-        SegmentTrailer trailer = ReadTrailer(segment, out _);
-        if (segment.Trailer is { } loadedMeanwhile) return loadedMeanwhile;
-        tier.Cache.Reserve(trailer.HeldBytes);
-        tier.Cache.Keep(segment, trailer);
-        return trailer;
+        return segment.IsSmall ? LoadWhole(segment) : Keep(segment, ReadTrailer(segment, out _));
     }
 
     /// <summary>Returns a chunk from the cache, or brings it there. The caller disposes it.</summary>
@@ -79,8 +75,7 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
     {
         if (Volatile.Read(ref trailer.Cached[index]) is { } known && known.TryLease()) return known;
         ChunkEntry entry = trailer.Chunks[index];
-        long first = index == 0 ? 0 : trailer.Chunks[index - 1].EndOffset;
-        AbortedTxn[] aborted = Array.FindAll(trailer.Aborted, one => one.LastOffset >= first && one.FirstOffset < entry.EndOffset);
+        AbortedTxn[] aborted = trailer.FindAborted(index);
         long bytes = RemoteChunk.EstimateMemory(entry.Bytes, aborted.Length);
         tier.Cache.Reserve(bytes);
         try
@@ -102,7 +97,7 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
     {
         if (entry.Bytes > segment.Name.RecordBytes - entry.Position) throw Damaged(segment, entry.Position);
         var chunk = new RemoteChunk(entry.Bytes, aborted);
-        if (!TryRead(segment.Name, entry.Position, chunk.Bytes) || Crc32C.Compute(chunk.Bytes) != entry.Checksum)
+        if (!TryFill(segment.Name, entry.Position, chunk, following: []) || Crc32C.Compute(chunk.Bytes) != entry.Checksum)
             throw Damaged(segment, entry.Position);
         chunk.BuildIndex();
         return chunk;
@@ -119,6 +114,62 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
         return new(
             $"The object {path}{segment.Name}{ObjectNames.Segment} is damaged behind byte {position}. A replica that still has its "
             + "records copies them again. If none has, restore the object, or give them up with kafka-delete-records.");
+    }
+
+    private SegmentTrailer Keep(RemoteSegment segment, SegmentTrailer trailer)
+    {
+        if (segment.Trailer is { } loadedMeanwhile) return loadedMeanwhile;
+        tier.Cache.Reserve(trailer.HeldBytes);
+        tier.Cache.Keep(segment, trailer);
+        return trailer;
+    }
+
+    /// <summary>Brings the records and the trailer into the cache with one request.</summary>
+    private SegmentTrailer LoadWhole(RemoteSegment segment)
+    {
+        SegmentName name = segment.Name;
+        long reserved = RemoteChunk.EstimateMemory(name.RecordBytes, abortedCount: 0);
+        tier.Cache.Reserve(reserved);
+        try
+        {
+            using var chunk = new RemoteChunk(name.RecordBytes, aborted: []);
+            byte[] trailerBytes = new byte[name.TotalBytes - name.RecordBytes];
+            if (!TryFill(name, 0, chunk, trailerBytes) || SegmentTrailer.Parse(trailerBytes, out _) is not { } parsed)
+                throw Damaged(segment, name.RecordBytes);
+            Interlocked.Add(ref _readBytes, name.RecordBytes);
+
+            // The format allows smaller chunks. Those are then loaded one by one.
+            if (parsed.Chunks is not [{ Position: 0 } entry] || entry.Bytes != name.RecordBytes) return Keep(segment, parsed);
+            if (Crc32C.Compute(chunk.Bytes) != entry.Checksum) throw Damaged(segment, 0);
+            SegmentTrailer trailer = segment.Trailer ?? parsed;
+            chunk.Aborted = trailer.Aborted; // the only chunk shares the trailer's list, so it needs no more memory
+            chunk.BuildIndex();
+            tier.Cache.Keep(segment, trailer, 0, chunk, reserved);
+            reserved = 0;
+            return trailer;
+        }
+        finally
+        {
+            tier.Cache.Release(reserved);
+        }
+    }
+
+    /// <summary>
+    /// Reads a chunk and the bytes that follow it, with one request and without a second buffer. If it throws, the store may still write to
+    /// the chunk, so its memory must not go back to the pool.
+    /// </summary>
+    private bool TryFill(SegmentName name, int position, RemoteChunk chunk, byte[] following)
+    {
+        (int inChunk, int inFollowing) = (0, 0);
+        tier.Store.Scan(path + name + ObjectNames.Segment, position, chunk.Bytes.Length + following.Length, piece =>
+        {
+            int count = Math.Min(piece.Length, chunk.Bytes.Length - inChunk);
+            piece[..count].CopyTo(chunk.Bytes[inChunk..]);
+            piece[count..].CopyTo(following.AsSpan(inFollowing));
+            inChunk += count;
+            inFollowing += piece.Length - count;
+        });
+        return inChunk == chunk.Bytes.Length && inFollowing == following.Length;
     }
 
     private SegmentTrailer? TryReadTrailer(SegmentName name, out ReadOnlyMemory<byte> producers)

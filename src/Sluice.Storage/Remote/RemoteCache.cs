@@ -10,6 +10,7 @@ internal sealed class RemoteCache(MemoryAccount memory)
 {
     private readonly Lock _gate = new();
     private readonly Queue<(long Bytes, Func<bool> TryDrop)> _entries = [];
+    private long _trailerBytes;
 
     /// <summary>
     /// Drops old entries to make room. It succeeds as long as any room is left, even if that is too little, so that a batch that is larger
@@ -44,14 +45,20 @@ internal sealed class RemoteCache(MemoryAccount memory)
     /// <summary>Gives back what was reserved for a read that has failed.</summary>
     public void Release(long bytes) => memory.Release(bytes);
 
-    /// <summary>Keeps a trailer for which room was reserved, at least as long as one of its chunks.</summary>
+    /// <summary>
+    /// Keeps a trailer for which room was reserved, at least as long as one of its chunks. To drop it frees little and costs a request for
+    /// the next chunk, so trailers stay while they take only a small part of the cache.
+    /// </summary>
     public void Keep(RemoteSegment segment, SegmentTrailer trailer)
     {
         segment.Trailer = trailer;
+        Interlocked.Add(ref _trailerBytes, trailer.HeldBytes);
         Add(trailer.HeldBytes, () =>
         {
+            if (Volatile.Read(ref _trailerBytes) <= memory.MinimumBytes / 16) return false;
             if (Array.Exists(trailer.Cached, static chunk => chunk is not null)) return false;
             if (segment.Trailer == trailer) segment.Trailer = null;
+            Interlocked.Add(ref _trailerBytes, -trailer.HeldBytes);
             return true;
         });
     }
@@ -63,7 +70,7 @@ internal sealed class RemoteCache(MemoryAccount memory)
         Volatile.Write(ref trailer.Cached[index], chunk);
         if (segment.Trailer is null)
         {
-            // The trailer was dropped to make room for this chunk. It must come back, because readers find the chunk through it.
+            // The trailer has come with this chunk, or was dropped to make room for it. Readers find the chunk through it.
             memory.Add(trailer.HeldBytes);
             Keep(segment, trailer);
         }

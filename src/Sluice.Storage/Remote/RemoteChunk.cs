@@ -20,9 +20,15 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
     private readonly List<(long LastOffset, int Position)> _index = [];
     private int _leases = 1;
 
+    /// <summary>About how much memory a full chunk takes.</summary>
+    public static long FullMemory => EstimateMemory(ChunkEntry.TargetBytes, abortedCount: 0);
+
     public int Descriptor => -1;
 
     public Span<byte> Bytes => _bytes.AsSpan(0, length);
+
+    /// <summary>The aborted transactions that may have records here. They must be set before others get the chunk.</summary>
+    public AbortedTxn[] Aborted { get; set; } = aborted;
 
     /// <summary>True if it was read since the cache last looked for room.</summary>
     public bool WasUsed { get; set; }
@@ -57,7 +63,7 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
     {
         int behind = SortedSearch.FirstAbove(_index, endPosition - 1, static one => one.Position);
         long upperOffset = behind < _index.Count ? _index[behind].LastOffset : long.MaxValue;
-        foreach (AbortedTxn transaction in aborted)
+        foreach (AbortedTxn transaction in Aborted)
         {
             if (transaction.LastOffset >= fromOffset && transaction.FirstOffset < upperOffset) into.Add(transaction);
         }

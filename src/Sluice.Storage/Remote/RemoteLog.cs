@@ -9,7 +9,8 @@ namespace Sluice.Storage.Remote;
 /// </summary>
 public sealed class RemoteLog
 {
-    private const int MaxChunksAhead = 4;
+    private const int MaxChunksAhead = 32;
+    private const int MaxBytesAhead = 16 << 20;
 
     private readonly LogState _state;
     private volatile RemoteListing? _listing;
@@ -42,6 +43,9 @@ public sealed class RemoteLog
 
     /// <summary>The result of the last listing, or null if the log was truncated since.</summary>
     internal RemoteChain? Chain => _chain is { } chain && chain.LogVersion == _state.Version ? chain : null;
+
+    /// <summary>The local log start as the last reader has seen it under the lock. From there on, readers use the disk.</summary>
+    internal long ReadAheadEnd { get; set; } = long.MaxValue;
 
     /// <summary>Local retention would delete the segments below this offset, if they were in the store.</summary>
     internal long WantedLocalStart { get; set; }
@@ -83,20 +87,24 @@ public sealed class RemoteLog
     }
 
     /// <summary>
-    /// Returns the offsets of the chunks to load together with the one at an offset: as many as are in memory just before it. So a reader
-    /// gets none ahead unless it reads in order, and the cache keeps its chunks that long. Does no I/O, and needs no lock.
+    /// Returns the offsets of the chunks to load together with the one at an offset: as many as are in memory just before it, in any
+    /// segments. So a reader gets none ahead unless it reads in order, and the cache keeps its chunks that long. Does no I/O, and needs no
+    /// lock.
     /// </summary>
     public IEnumerable<long> FindAhead(long offset)
     {
-        if (Chain?.Find(offset) is not { Segment.Trailer: { } trailer } piece) yield break;
-        int index = trailer.FindChunk(offset);
-        for (int step = 1; step <= Math.Min(MaxChunksAhead, index) && index + step < trailer.Chunks.Length; step++)
+        if (Locate(offset) is not { } current) yield break;
+        (long start, long end, long bytes) = (current.StartOffset, current.EndOffset, current.RecordBytes);
+        for (int count = 0; count < MaxChunksAhead && bytes < MaxBytesAhead && end < ReadAheadEnd; count++)
         {
-            long next = trailer.Chunks[index + step - 1].EndOffset;
-            if (next >= piece.EndOffset || Volatile.Read(ref trailer.Cached[index - step]) is null) yield break;
-            if (Volatile.Read(ref trailer.Cached[index + step]) is null) yield return next;
+            if (Locate(start - 1) is not { IsCached: true } before || Locate(end) is not { } next) yield break;
+            if (!next.IsCached) yield return end;
+            (start, end, bytes) = (before.StartOffset, next.EndOffset, bytes + next.RecordBytes);
         }
     }
+
+    /// <summary>Returns what a load of an offset would read, or null if no listing has shown it. Does no I/O, and needs no lock.</summary>
+    internal ChunkRange? Locate(long offset) => Chain?.Find(offset) is { } piece ? ChunkRange.Find(piece, offset) : null;
 
     /// <summary>Lists all objects of the partition, and goes on with that.</summary>
     internal RemoteChain Refresh() => Adopt(ListAll());

@@ -11,6 +11,9 @@ internal sealed class RemoteSegment(SegmentName name)
 
     public SegmentName Name => name;
 
+    /// <summary>True if the records are one chunk, so that they are read together with the trailer.</summary>
+    public bool IsSmall => name.RecordBytes is > 0 and <= ChunkEntry.TargetBytes;
+
     /// <summary>True if its mark says that the author has read all of it back.</summary>
     public bool WasReadBack { get; set; }
 

@@ -6,7 +6,7 @@ namespace Sluice.Storage.Remote;
 /// <summary>The part of a store that belongs to one cluster, as one node uses it. Any lane that may wait can use it.</summary>
 public sealed class RemoteTier(IRemoteStore store, string clusterId, MemoryAccount memory)
 {
-    /// <summary>How many chunks may be loaded at once. With more, they would push each other out of the cache.</summary>
+    /// <summary>How many full chunks may be loaded at once, even if the cache can borrow no memory.</summary>
     public int MaxReads => (int)Math.Max(1, memory.MinimumBytes / ChunkEntry.TargetBytes / 2);
 
     /// <summary>How many partitions had a folder when <see cref="DeleteUnknownTopics"/> last looked.</summary>
@@ -14,6 +14,9 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, MemoryAccou
 
     /// <summary>Learns what <see cref="DeleteUnknownTopics"/> has found in the folder of the cluster.</summary>
     internal Action<IReadOnlyList<RemoteEntry>>? OnFoldersListed { get; set; }
+
+    /// <summary>How much may be loaded at once now. With more, chunks would push each other out of the cache before their use.</summary>
+    internal long MaxLoadBytes => Math.Max(MaxReads * RemoteChunk.FullMemory, memory.LimitBytes(MemoryNeed.Optional) / 8);
 
     internal IRemoteStore Store => store;
 

@@ -56,6 +56,13 @@ internal sealed class SegmentTrailer(ChunkEntry[] chunks, AbortedTxn[] aborted, 
     /// <summary>Returns the index of the first chunk that ends after an offset, or the number of chunks.</summary>
     public int FindChunk(long offset) => SortedSearch.FirstAbove(chunks, offset, static one => one.EndOffset);
 
+    /// <summary>Returns the aborted transactions that may have records in a chunk.</summary>
+    public AbortedTxn[] FindAborted(int index)
+    {
+        long first = index == 0 ? 0 : chunks[index - 1].EndOffset;
+        return Array.FindAll(aborted, transaction => transaction.LastOffset >= first && transaction.FirstOffset < chunks[index].EndOffset);
+    }
+
     public byte[] Write(ReadOnlySpan<byte> producers)
     {
         using var bytes = new MemoryStream();

@@ -47,6 +47,9 @@ internal sealed partial class StalledReads(ILogger log)
         }
 
         if (stall.Attempts < MinAttempts || now.MsSince(stall.Since) < PatienceMs) return false;
+        bool waitsItsTurn = obstacle == ReadObstacle.Store
+            && partition.Services.RemoteReads?.Progress.IsStalled(partition, now, PatienceMs) == false;
+        if (waitsItsTurn) return false;
         Report(partition, offset, obstacle, now);
         return true;
     }

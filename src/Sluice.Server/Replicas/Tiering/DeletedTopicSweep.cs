@@ -10,6 +10,7 @@ namespace Sluice.Server.Replicas.Tiering;
 /// </summary>
 internal sealed class DeletedTopicSweep(TieredStorage tiering, long intervalMs)
 {
+    private readonly ListingPause _pause = new();
     private MetadataImage? _seen;
     private Instant _endedAt;
     private Instant _earliestAt;
@@ -23,7 +24,8 @@ internal sealed class DeletedTopicSweep(TieredStorage tiering, long intervalMs)
             _isWanted |= !_seen.KeptTopics.ById.Keys.All(IsNeeded);
         _seen = image;
         if (lane.Now < _earliestAt) return;
-        if (!_isWanted && !ListingPause.IsOver(lane.Now.MsSince(_endedAt), intervalMs, tiering.Tier.FolderCount)) return;
+        if (!_isWanted && !_pause.IsOver(lane.Now.MsSince(_endedAt), intervalMs, tiering.Tier.FolderCount)) return;
+        _pause.OnListing(isIdle: !_isWanted);
         (_earliestAt, _isWanted) = (Instant.Never, false);
         tiering.Copiers.Run(() =>
         {

@@ -22,12 +22,15 @@ internal sealed class RemoteAttempts(ILogger log, TimeProvider time)
 
     public StoreHealth Health { get; } = new(log);
 
+    public ReadProgress Progress { get; } = new();
+
     /// <summary>Runs work for a partition, or for deleted topics. Returns false if it has failed, which never ends the node.</summary>
     public bool Try(RemoteWork work, Partition? partition, Action action)
     {
         try
         {
             action();
+            if (work is RemoteWork.Fetch or RemoteWork.BuildAuxState) Progress.OnDelivered(Clock.Now(time));
             return true;
         }
         catch (Exception failure)

@@ -12,7 +12,8 @@ internal sealed class RemoteLanes
     private readonly List<Lane> _lanes;
     private readonly Stack<Lane> _idle;
     private readonly Queue<Action> _waiting = []; // also the lock
-    private int _maxBusy;
+    private int _count;
+    private int _onDemand;
     private bool _isStopped;
 
     public RemoteLanes(IScheduler scheduler, string name, int count, Action<Lane, Exception> fault)
@@ -20,11 +21,19 @@ internal sealed class RemoteLanes
         _lanes = [.. Enumerable.Range(0, Math.Min(count, MaxLanes))
             .Select(i => scheduler.Create(new LaneSettings($"{name}-{i}"), PassiveLaneOwner.Instance, transport: null, fault))];
         _idle = new Stack<Lane>(_lanes);
-        _maxBusy = _lanes.Count;
+        _count = _lanes.Count;
         _createLane = i => scheduler.TryCreate($"{name}-{i}", fault);
     }
 
     private int Busy => _lanes.Count - _idle.Count;
+
+    private int MaxBusy => Math.Max(_count, _onDemand);
+
+    /// <summary>Lets the number of lanes grow up to this when work finds none that is idle.</summary>
+    public void AllowOnDemand(int count)
+    {
+        lock (_waiting) _onDemand = Math.Min(count, MaxLanes);
+    }
 
     /// <summary>Lets so many lanes work at the same time from now on. Returns false if there are no threads for all.</summary>
     public bool TryResize(int count)
@@ -32,14 +41,14 @@ internal sealed class RemoteLanes
         lock (_waiting)
         {
             if (_isStopped) return true;
-            _maxBusy = Math.Clamp(count, 1, MaxLanes);
-            while (_lanes.Count < _maxBusy && _createLane(_lanes.Count) is { } added)
+            _count = Math.Clamp(count, 1, MaxLanes);
+            while (_lanes.Count < _count && _createLane(_lanes.Count) is { } added)
             {
                 _lanes.Add(added);
                 _idle.Push(added);
             }
-            for (int i = 0; i < _waiting.Count && Busy < _maxBusy && _idle.TryPop(out Lane? lane); i++) lane.Post(RunNext);
-            return _lanes.Count >= _maxBusy;
+            for (int i = 0; i < _waiting.Count && Busy < MaxBusy && _idle.TryPop(out Lane? lane); i++) lane.Post(RunNext);
+            return _lanes.Count >= _count;
         }
     }
 
@@ -54,7 +63,7 @@ internal sealed class RemoteLanes
         {
             if (_waiting.Count >= maxWaiting) return false;
             _waiting.Enqueue(work);
-            if (Busy < _maxBusy) _idle.TryPop(out lane);
+            if (Busy < MaxBusy && !_idle.TryPop(out lane)) lane = TryAddLane();
         }
 
         lane?.Post(RunNext);
@@ -68,12 +77,19 @@ internal sealed class RemoteLanes
         _lanes.ForEach(scheduler.Stop);
     }
 
+    private Lane? TryAddLane()
+    {
+        if (_isStopped || _lanes.Count >= _onDemand || _createLane(_lanes.Count) is not { } added) return null;
+        _lanes.Add(added);
+        return added;
+    }
+
     private void RunNext(Lane lane)
     {
         Action? work = null;
         lock (_waiting)
         {
-            if (Busy > _maxBusy || !_waiting.TryDequeue(out work)) _idle.Push(lane);
+            if (Busy > MaxBusy || !_waiting.TryDequeue(out work)) _idle.Push(lane);
         }
 
         if (work is null) return;

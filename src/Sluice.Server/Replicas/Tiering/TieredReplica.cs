@@ -11,6 +11,7 @@ namespace Sluice.Server.Replicas.Tiering;
 /// </summary>
 internal sealed class TieredReplica(TieredStorage tiering, Partition partition, RemoteLog log)
 {
+    private readonly ListingPause _pause = new();
     private Instant _begunAt;
     private Instant _dueAt;
     private Instant _listedAllAt;
@@ -38,11 +39,13 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
         if (!isUrgent && now < _dueAt) return false;
         _dueAt = now.PlusMs(intervalMs);
         Steps.NowMs = nowMs;
-        _listsAll = isNewLeader || ListingPause.IsOver(now.MsSince(_listedAllAt), intervalMs, Steps.ObjectCount);
+        _listsAll = isNewLeader || _pause.IsOver(now.MsSince(_listedAllAt), intervalMs, Steps.ObjectCount);
 
         // A follower needs no copy until local retention is due, so it looks for new ones only now and then.
-        bool looksForCopy = ListingPause.IsOver(now.MsSince(_begunAt), intervalMs, entries: 0) && Steps.AwaitsCopy;
-        if (!isUrgent && !_hasFailed && !_listsAll && !looksForCopy && !Steps.HasWork(isLeader: epoch >= 0)) return false;
+        bool looksForCopy = now.MsSince(_begunAt) / intervalMs >= ListingPause.MinIntervals && Steps.AwaitsCopy;
+        bool isIdle = !isUrgent && !_hasFailed && !looksForCopy && !Steps.HasWork(isLeader: epoch >= 0);
+        if (isIdle && !_listsAll) return false;
+        _pause.OnListing(isIdle);
         if (_listsAll) _listedAllAt = now;
         (_begunAt, _leaderEpoch, _goesOn, _isThrottled, _isBusy) = (now, epoch, false, false, true);
         return true;

@@ -29,7 +29,7 @@ internal sealed class TieredStorage
         Readers = new RemoteLanes(_scheduler, "remote-reader", Settings.Int("remote.log.reader.threads"), fault);
         CopyQuota = new RemoteQuota(_scheduler.Time, () => Settings.Long("remote.log.manager.copy.max.bytes.per.second"));
         var fetchQuota = new RemoteQuota(_scheduler.Time, () => Settings.Long("remote.log.manager.fetch.max.bytes.per.second"));
-        Reads = new RemoteReads(this, fetchQuota);
+        Reads = new RemoteReads(this, fetchQuota, _scheduler.Time);
         _schedule = new TieringSchedule(this, housekeeping, hasSession);
     }
 

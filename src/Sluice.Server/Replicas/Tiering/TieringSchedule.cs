@@ -38,6 +38,7 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
         if (view.Topics != _seen.Topics || view.TopicSettings != _seen.Settings) FindReplicas(view);
         _seen = (view.Topics, view.TopicSettings);
         tiering.Attempts.Health.Expire(Lane.Now);
+        tiering.Attempts.Progress.Expire(Lane.Now);
         foreach (TieredReplica replica in _replicas.Values.OrderBy(static one => one.CopiedAt)) TryBegin(replica);
         (_sweep ??= new DeletedTopicSweep(tiering, _intervalMs)).BeginIfDue(view.Image, Lane);
     }
