@@ -41,6 +41,9 @@ internal static class CachedRemoteRead
         int end = chunk.TryFind(upperOffset, out BatchEntry behind) ? behind.Position : chunk.Bytes.Length;
         if (end <= first.Position || (first.Size > maxBytes && !wholeFirstBatch)) return default;
         int length = Math.Min(end - first.Position, Math.Max(maxBytes, first.Size));
-        return new LogRead(new FileRegion(chunk, first.Position, length, CachedBytes: length), state: null, segmentBaseOffset: -1);
+        int limit = first.Position + length;
+        if (limit < end) end = BatchBoundary.Find(chunk, first.Position, Math.Max(first.End, chunk.FindIndexed(limit)), limit, end);
+        var region = new FileRegion(chunk, first.Position, end - first.Position, CachedBytes: end - first.Position);
+        return new LogRead(region, state: null, segmentBaseOffset: -1) { TrimmedBytes = limit - end };
     }
 }

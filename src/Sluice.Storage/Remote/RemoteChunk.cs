@@ -58,6 +58,9 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
         return false;
     }
 
+    /// <summary>Returns the last position up to a limit at which the index knows that a batch begins.</summary>
+    public int FindIndexed(int limit) => _index[SortedSearch.FirstAbove(_index, limit, static entry => entry.Position) - 1].Position;
+
     /// <summary>Adds the aborted transactions that may have records from an offset on, and before a position.</summary>
     public void CollectAborted(long fromOffset, long endPosition, List<AbortedTxn> into)
     {

@@ -36,6 +36,21 @@ public sealed class FarStoreTests : TieredCluster
     }
 
     [Fact]
+    public void A_response_from_the_store_ends_with_a_whole_batch()
+    {
+        Start(1);
+        byte[] batch = Batches.Of(new string('x', 10_000));
+        Alter(("local.retention.ms", "-2"));
+        for (int i = 0; i < 3; i++) Client.Produce("t", 0, batch);
+        Alter(("local.retention.ms", "1"));
+        RunUntil(() => Log.LocalStartOffset == 3);
+        FetchRequest request = SteppedRequests.FetchOf("t", (0, 0));
+        request.MaxBytes = 29_000;
+
+        Assert.Equal(2 * batch.Length, Client.Fetch(request).Responses[0].Partitions[0].Records!.Length);
+    }
+
+    [Fact]
     public void Partitions_that_wait_for_their_turn_get_no_error_while_the_store_delivers()
     {
         StartMany(hasTwoReaders: true);
