@@ -88,18 +88,24 @@ public sealed class RemoteLog
 
     /// <summary>
     /// Returns the offsets of the chunks to load together with the one at an offset: as many as are in memory just before it, in any
-    /// segments. So a reader gets none ahead unless it reads in order, and the cache keeps its chunks that long. Does no I/O, and needs no
-    /// lock.
+    /// segments, and two for each small one. So a reader gets none ahead unless it reads in order, and the cache keeps its chunks that
+    /// long. Does no I/O, and needs no lock.
     /// </summary>
     public IEnumerable<long> FindAhead(long offset)
     {
         if (Locate(offset) is not { } current) yield break;
         (long start, long end, long bytes) = (current.StartOffset, current.EndOffset, current.RecordBytes);
-        for (int count = 0; count < MaxChunksAhead && bytes < MaxBytesAhead && end < ReadAheadEnd; count++)
+        for (int count = 0, earned = 0; count < MaxChunksAhead && bytes < MaxBytesAhead && end < ReadAheadEnd; count++)
         {
-            if (Locate(start - 1) is not { IsCached: true } before || Locate(end) is not { } next) yield break;
+            if (count == earned)
+            {
+                if (Locate(start - 1) is not { IsCached: true } before) yield break;
+                start = before.StartOffset;
+                earned += before.RecordBytes <= ChunkEntry.TargetBytes / 2 ? 2 : 1;
+            }
+            if (Locate(end) is not { } next) yield break;
             if (!next.IsCached) yield return end;
-            (start, end, bytes) = (before.StartOffset, next.EndOffset, bytes + next.RecordBytes);
+            (end, bytes) = (next.EndOffset, bytes + next.RecordBytes);
         }
     }
 

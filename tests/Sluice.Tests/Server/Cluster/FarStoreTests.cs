@@ -32,7 +32,7 @@ public sealed class FarStoreTests : TieredCluster
             return _reads;
         })];
 
-        Assert.Equal([1, 2, 0, 4, 0, 0, 0, 5, 0, 0, 0, 0, 0], reads);
+        Assert.Equal([1, 3, 0, 0, 8, 0, 0, 0, 0, 0, 0, 0, 0], reads);
     }
 
     [Fact]
