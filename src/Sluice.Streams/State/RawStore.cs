@@ -23,6 +23,9 @@ internal sealed class RawStore
     /// <summary>The highest time that was ever written, or −1.</summary>
     public long MaxTime => Math.Max(_changes.MaxTime, Committed.MaxTime);
 
+    /// <inheritdoc cref="TaskState.CheckSizesWith"/>
+    public Action<string, long>? CheckSize { get; set; }
+
     public long PendingBytes => _changes.Entries.HeapBytes;
 
     public bool TryGet(ReadOnlySpan<byte> key, long time, long tag, out Cell cell) => _entries.TryGet(key, time, tag, out cell);
@@ -49,6 +52,8 @@ internal sealed class RawStore
 
     public void Put(ReadOnlySpan<byte> key, long time, long tag, ReadOnlySpan<byte> value, long timestamp)
     {
+        int keyBytes = key.Length + ChangelogFormat.ExtraBytes(Committed.Description.Kind);
+        CheckSize?.Invoke(Committed.Partition.Topic, (long)keyBytes + value.Length);
         EntryId id = _changes.Set(key, time, tag, timestamp, value, isTombstone: false);
         if (id.CompareTo(_floor) < 0) _floor = id;
     }

@@ -20,8 +20,11 @@ internal sealed class Row(byte[] key)
         if (cells.IsEmpty || cells[^1].IsBefore(time, tag)) return ~cells.Length;
         if (cells[^1].IsAt(time, tag)) return cells.Length - 1;
 
-        int low = 0;
+        // Most searches are for recent times. Going back in growing steps spares them the cache misses of the older cells.
         int high = cells.Length - 1;
+        int step = 1;
+        for (; step <= high && !cells[high - step].IsBefore(time, tag); step *= 2) high -= step;
+        int low = Math.Max(0, high - step + 1);
         while (low < high)
         {
             int middle = (low + high) >>> 1;
@@ -43,7 +46,7 @@ internal sealed class Row(byte[] key)
 
     public void Insert(int index, in Cell cell)
     {
-        if (_start + _count == (_many?.Length ?? 1)) Reallocate();
+        if (_start + _count == (_many?.Length ?? 1)) MakeRoom();
         _count++;
         Span<Cell> cells = Cells;
         if (index < cells.Length - 1) cells[index..^1].CopyTo(cells[(index + 1)..]);
@@ -67,8 +70,16 @@ internal sealed class Row(byte[] key)
         _count -= count;
     }
 
-    private void Reallocate()
+    private void MakeRoom()
     {
+        if (_start > _count / 4 && _start < 4 * _count)
+        {
+            // Expiry frees the front as fast as the end fills. A new array each time would keep the collector busy.
+            Cells.CopyTo(_many);
+            _many.AsSpan(_count).Clear();
+            _start = 0;
+            return;
+        }
         var cells = new Cell[Math.Max(4, 2 * _count)];
         Cells.CopyTo(cells);
         (_many, _start, _single) = (cells, 0, default);

@@ -71,6 +71,15 @@ internal sealed class TaskState : IAsyncDisposable
     public Task FollowAsync(KafkaClient client, CancellationToken cancellationToken) =>
         Task.Run(() => ReadAsync(client, follows: true, cancellationToken), cancellationToken);
 
+    /// <summary>
+    /// The check gets the changelog and the bytes of each new value with its key, and throws if they are too many. Then only the record
+    /// fails that makes an aggregate too large, and not each commit of its task.
+    /// </summary>
+    public void CheckSizesWith(Action<string, long> check)
+    {
+        foreach (RawStore store in _stores) store.CheckSize = check;
+    }
+
     /// <summary>Sets the point to which <see cref="UndoRecord"/> goes back.</summary>
     public void BeginRecord()
     {
