@@ -77,7 +77,8 @@ internal sealed class RelayWorkload(RelayCell cell, ServerSource source, RunPlac
         Verify();
         Progress.Say(
             $"{cell.Name}: {source.Name} has sent {_store.Puts - puts} PUTs, {_store.Gets - gets} GETs, and {Figures.Short(percent)} % "
-            + "of the replicated bytes between racks. The replicas are equal");
+            + "of the replicated bytes between racks. The replicas are equal. "
+            + $"The other topic's p99 was {Figures.Short(beforeMs)} ms in the first half, and {Figures.Short(afterMs)} ms in the second");
         return new Sample
         {
             Seconds = seconds,

@@ -65,5 +65,6 @@ internal sealed class MeasuredBroker
         Quotas = Quotas.Read(),
         DescriptionRates = _descriptions.ReadRates(node, start, now),
         MinFetchRate = Fetchers.Rates.ReadLowest(now),
+        Relay = Partitions.Relay,
     };
 }

@@ -164,7 +164,6 @@ public sealed class NodeTelemetry
             Repairs = parts.Repairs,
             Scrubber = parts.Scrubber,
             Tiering = parts.Tiering?.Attempts,
-            Relay = parts.Partitions.Relay,
             FetchSessions = parts.FetchSessions.Count(),
             Sharing = (parts.Sharing.SessionCount, parts.Sharing.Counters),
             DeadLetters = parts.Sharing.Letters.ReadCounts(),

@@ -117,7 +117,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     private void ShowToRequests(MetadataDelta? delta = null)
     {
         _services.View.Publish(_image, delta, _settings, _host.Topics);
-        _services.Fetchers.OnImage(_image);
+        _services.Fetchers.OnImage(_image, delta);
         _host.WakeWaiters();
         _services.Events.TellCoordinators?.Invoke(_image, delta?.Topics.Deleted ?? []);
         _services.Events.OnImageApplied(_image);

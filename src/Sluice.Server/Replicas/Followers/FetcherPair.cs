@@ -10,7 +10,11 @@ namespace Sluice.Server.Replicas.Followers;
 /// </summary>
 internal sealed class FetcherPair(FollowerServices services, int leaderId, Lane lane, BufferPool buffers, bool isForStore = false)
 {
-    private readonly ReplicaFetcher _ordinary = new(services, leaderId, lane, buffers) { IsForStore = isForStore };
+    private readonly ReplicaFetcher _ordinary = new(services, leaderId, lane, buffers)
+    {
+        Stored = isForStore ? new StoredRecords(services, leaderId, lane, buffers) : null,
+    };
+
     private ReplicaFetcher? _paced;
     private (string Host, int Port) _address = ("", 0);
 

@@ -52,7 +52,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         PeerConnection? former = _connection;
         _connection = null;
         former?.Abandon();
-        _download?.Cancel();
+        Stored?.Cancel();
         _slot.End();
         _isFetching = false;
         _session.Restart();
@@ -145,7 +145,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         services.Watch.Close(_slot);
         _connection?.Close();
         _connection = null;
-        _download?.Cancel();
+        Stored?.Cancel();
         if (_timer is not null) lane.Disarm(_timer);
         if (_interruption is not null) lane.Disarm(_interruption);
     }
@@ -184,7 +184,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
         _slot.Begin(connection, request.MaxWaitMs);
         int nodeId = services.Settings.NodeId;
         request.ReplicaId = nodeId;
-        request.ReadsStore = OfferToReadStore();
+        request.ReadsStore = Stored?.Offer() == true;
         MetadataImage image = services.View.Current.Image;
         if (services.IsRegistered(image)) _brokerEpoch = image.Cluster.Broker(nodeId)!.Epoch;
         request.ReplicaState = new() { ReplicaId = nodeId, ReplicaEpoch = _brokerEpoch };
@@ -251,7 +251,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
                 OnFetched(partition, response);
             }
             _session.OnResponse(fetched.SessionId, isIdle && !IsAnyHeldBack());
-            if (_readsStore) BeginDownload();
+            BeginDownload();
         }
         finally
         {
@@ -287,7 +287,7 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
             case ErrorCode.None when followed.Partition.EndsWithUncheckedRecords(followed.LeaderEpoch, fetched.LogStartOffset):
                 DropUncheckedRecords(followed, fetched.LogStartOffset);
                 break;
-            case ErrorCode.None when TryNoteStored(followed, fetched):
+            case ErrorCode.None when Stored?.TryNote(followed, fetched) == true:
                 break;
             case ErrorCode.None when fetched.RecordsLength > 0:
                 Append(followed, fetched, response);

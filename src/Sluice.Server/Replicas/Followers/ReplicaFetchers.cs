@@ -46,10 +46,10 @@ internal sealed class ReplicaFetchers(FollowerServices services)
     }
 
     /// <summary>Follows the number of fetchers, and connects to leaders that have become reachable or have another address.</summary>
-    public void OnImage(MetadataImage image)
+    public void OnImage(MetadataImage image, MetadataDelta? delta)
     {
         int count = Math.Clamp(services.View.Current.TopicSettings.Layers.Int("num.replica.fetchers"), 1, MaxCount);
-        bool haveRelayTopicsChanged = services.Relay.OnImage();
+        bool haveRelayTopicsChanged = services.Relay.OnImage(delta);
         int working = 0;
         foreach (LeaderFetchers source in _sources.Values)
         {

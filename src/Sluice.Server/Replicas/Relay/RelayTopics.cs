@@ -19,15 +19,16 @@ internal sealed class RelayTopics
     /// <summary>The replicas on this broker.</summary>
     public Partition[] Partitions { get; private set; } = [];
 
-    public static bool Asks(ConfigsImage configs, string topic) => IsTrue(configs.Value(ConfigResource.Topic(topic), Setting));
+    public static bool Asks(ConfigsImage configs, string topic) =>
+        bool.TryParse(configs.Value(ConfigResource.Topic(topic), Setting), out bool asks) && asks;
 
     /// <summary>Returns true if <see cref="Partitions"/> has changed.</summary>
-    public bool Follow(BrokerView view)
+    public bool Follow(BrokerView view, MetadataDelta? delta)
     {
         bool hasNewConfigs = !ReferenceEquals(_configs, view.Image.Configs);
         if (!hasNewConfigs && ReferenceEquals(_hosted, view.Topics)) return false;
+        if (hasNewConfigs) Names = FindNames(view.Image, delta);
         (_configs, _hosted) = (view.Image.Configs, view.Topics);
-        if (hasNewConfigs) Names = FindNames(_configs);
 
         List<Partition> partitions = [];
         foreach (string name in Names)
@@ -43,12 +44,13 @@ internal sealed class RelayTopics
         return true;
     }
 
-    private static string[] FindNames(ConfigsImage configs) =>
-    [
-        .. from resource in configs.Resources
-           where resource.Key.Type == ConfigResourceType.Topic && IsTrue(resource.Value.GetValueOrDefault(Setting))
-           select resource.Key.Name,
-    ];
-
-    private static bool IsTrue(string? value) => bool.TryParse(value, out bool isTrue) && isTrue;
+    /// <summary>A change of one topic must not cost a look at all others.</summary>
+    private string[] FindNames(MetadataImage image, MetadataDelta? delta)
+    {
+        IEnumerable<ConfigResource> changed = _configs is null || delta is null
+            ? image.Configs.Resources.Keys
+            : delta.ChangedConfigs.Concat(delta.Topics.Changed.Select(topic => ConfigResource.Topic(image.Topics.Find(topic.Id)!.Name)));
+        IEnumerable<string> topics = from resource in changed where resource.Type == ConfigResourceType.Topic select resource.Name;
+        return [.. Names.Union(topics).Where(topic => Asks(image.Configs, topic)).Order(StringComparer.Ordinal)];
+    }
 }

@@ -2,6 +2,7 @@ using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Images;
 using Sluice.Replication.Isr;
 using Sluice.Replication.Relay;
 using Sluice.Server.Replicas.Partitions;
@@ -17,7 +18,7 @@ namespace Sluice.Server.Replicas.Relay;
 /// </summary>
 internal sealed class StoreRelay
 {
-    /// <summary>The lanes that upload, and those that download. At 100 MiB/s and 400 ms for an upload, six are busy.</summary>
+    /// <summary>The lanes that upload, and the fewest that download. At 100 MiB/s and 400 ms for an upload, six are busy.</summary>
     private const int TransferLanes = 8;
 
     private readonly Lock _gate = new(); // for starting and stopping
@@ -26,6 +27,7 @@ internal sealed class StoreRelay
     private readonly Action<Lane, Exception> _fault;
     private readonly MemoryAccount? _memory;
     private (Lane Lane, RelayRounds Rounds)? _running;
+    private int _readers = TransferLanes;
     private bool _isStopped;
 
     public StoreRelay(NodeSeams seams, PublishedView view, TieredStorage? tiering, Action<Lane, Exception> fault)
@@ -69,11 +71,17 @@ internal sealed class StoreRelay
     public bool CanDownload => Store is not null && !Health.Downloads.IsTripped;
 
     /// <summary>Follows the newest view. Returns true if other replicas use the store now. On the replica lane.</summary>
-    public bool OnImage()
+    public bool OnImage(MetadataDelta? delta)
     {
-        if (!Topics.Follow(_view.Current) || !IsConfigured) return false;
-        Resume();
-        return true;
+        bool hasChanged = Topics.Follow(_view.Current, delta);
+        if (!IsConfigured) return false;
+
+        // Each leader brings its own objects, and a download that waits for a lane would count as a slow store.
+        int readers = Math.Max(TransferLanes, 2 * _view.Current.Image.Cluster.Brokers.Count);
+        bool needsReaders = readers > _readers && Topics.Partitions.Length > 0;
+        _readers = readers;
+        if (hasChanged || needsReaders) Resume();
+        return hasChanged;
     }
 
     /// <summary>True if the replica's records may go through the store.</summary>
@@ -122,7 +130,7 @@ internal sealed class StoreRelay
             if (partitions.Length > 0)
             {
                 Store.Writers.TryResize(TransferLanes);
-                Store.Readers.TryResize(TransferLanes);
+                Store.Readers.TryResize(_readers);
             }
             rounds.Resume(partitions, lane);
         });
