@@ -23,6 +23,9 @@ internal sealed class OracleCase
 
         int keys = random.Next(1, 7), pace = random.Next(2, 6), disorder = random.Next(2, 50);
         long now = random.Next(2) == 0 ? 0 : 1_700_000_000_000;
+
+        // Some joins have a window that lies wholly before or after the record.
+        if (now > 0 && seed % 5 == 0) (Before, After) = seed % 2 == 0 ? (-Before, Before + After) : (Before + After + 1, -After);
         for (int index = 0; index < 100; index++)
         {
             now += random.Next(40) == 0 ? random.Next(60) : random.Next(pace);

@@ -17,7 +17,10 @@ internal static class OracleTopology
         var within = new JoinWindow(Ms(input.Before), Ms(input.After));
         left.Join("inner", right, within, Ms(input.Grace)).Select(Show).To("inner");
         left.LeftJoin("lefty", right, within, Ms(input.Grace)).Select(Show).To("lefty");
-        left.OuterJoin("outer", right, within, Ms(input.Grace)).Select(Show).To("outer");
+        var outer = left.OuterJoin("outer", right, within, Ms(input.Grace)).Select(Show);
+        outer.To("outer");
+        outer.Where(value => !IsEven(value)).GroupByKey().Window(TimeWindows.Tumbling(Ms(input.Size), Ms(input.Grace)))
+            .Count("after-join").Where(count => count % 2 == 1).To("after-join");
         left.Join(first).Select(Show).To("lookup");
         left.LeftJoin(first).Select(Show).To("left-lookup");
         left.Join(global, Group).Select(Show).To("global-lookup");

@@ -97,10 +97,13 @@ public final class StreamsOracle {
         defineWindows(left.groupByKey(), times[0], times[1], times[2], times[3]);
         defineTables(first, second);
 
-        JoinWindows within = JoinWindows.ofTimeDifferenceAndGrace(times[4], times[2]).after(times[5]);
+        JoinWindows within = JoinWindows.ofTimeDifferenceAndGrace(Duration.ofDays(1), times[2]).before(times[4]).after(times[5]);
         left.join(right, StreamsOracle::pair, within, StreamJoined.as("inner")).to("inner");
         left.leftJoin(right, StreamsOracle::pair, within, StreamJoined.as("lefty")).to("lefty");
-        left.outerJoin(right, StreamsOracle::pair, within, StreamJoined.as("outer")).to("outer");
+        KStream<String, String> outer = left.outerJoin(right, StreamsOracle::pair, within, StreamJoined.as("outer"));
+        outer.to("outer");
+        outer.filter((key, value) -> !isEven(value)).groupByKey().windowedBy(TimeWindows.ofSizeAndGrace(times[0], times[2]))
+            .count(store("after-join", Duration.ZERO)).filter((window, count) -> count % 2 == 1).toStream().to("after-join");
         left.join(first, StreamsOracle::pair).to("lookup");
         left.leftJoin(first, StreamsOracle::pair).to("left-lookup");
         left.join(global, (key, value) -> group(value), StreamsOracle::pair).to("global-lookup");
