@@ -24,4 +24,10 @@ public interface IPartitionAssignor
 
     /// <summary>Gets this member's assignment after each rebalance, before the callbacks for partitions run.</summary>
     void OnAssignment(AssignorResult assignment);
+
+    /// <summary>Is called whenever the coordinator has confirmed the member: with each assignment, and after each heartbeat.</summary>
+    /// <param name="sessionLeft">After this time without another call, other members may have got its partitions.</param>
+    void OnConfirmed(TimeSpan sessionLeft)
+    {
+    }
 }

@@ -4,8 +4,10 @@ using System.Text.Json.Serialization.Metadata;
 namespace Sluice.Streams.Assignment;
 
 /// <summary>Speaks for an instance in its group. The client's thread calls it, so it only trades immutable values with the loop.</summary>
-internal sealed class StreamsAssignor : IPartitionAssignor
+internal sealed class StreamsAssignor(TimeProvider time) : IPartitionAssignor
 {
+    private readonly long _start = time.GetTimestamp();
+    private long _confirmedUntilTicks;
     private volatile MemberReport _report = MemberReport.Empty;
     private volatile MemberOrders? _orders;
 
@@ -15,6 +17,12 @@ internal sealed class StreamsAssignor : IPartitionAssignor
 
     /// <summary>Those of the last rebalance, or null while the instance is no member.</summary>
     public MemberOrders? Orders { get => _orders; set => _orders = value; }
+
+    /// <summary>False if the instance was cut off or paused for so long that others may have its tasks.</summary>
+    public bool IsConfirmed => time.GetElapsedTime(_start).Ticks < Volatile.Read(ref _confirmedUntilTicks);
+
+    public void OnConfirmed(TimeSpan sessionLeft) =>
+        Volatile.Write(ref _confirmedUntilTicks, (time.GetElapsedTime(_start) + sessionLeft).Ticks);
 
     public ReadOnlyMemory<byte> GetUserData() => JsonSerializer.SerializeToUtf8Bytes(Report, AssignmentJson.Default.MemberReport);
 

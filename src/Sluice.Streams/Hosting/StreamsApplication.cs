@@ -81,7 +81,8 @@ internal sealed class StreamsApplication(StreamsContext context, IHostApplicatio
             using var folder = StateFolder.Open(Id, context.Options.StateDirectory, context.Options.DiskEngine, context.Time, context.Log);
             var topics = new InternalTopics(context);
             await PrepareAsync(topics, Stopping.Token).ConfigureAwait(false);
-            StreamsLoop loop = _loop = new StreamsLoop(context, topics, folder, Aborting.Token);
+            var loop = new StreamsLoop(context, topics, folder, Aborting.Token);
+            _loop = loop;
             await using (loop.ConfigureAwait(false)) await loop.RunAsync(Stopping.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (Stopping.IsCancellationRequested)

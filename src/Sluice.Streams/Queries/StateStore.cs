@@ -174,9 +174,10 @@ internal sealed class StateStore<TKey, TValue> : IStateStore<TKey, TValue>
         return location.IsLocal && run is not null ? run : throw RuntimeErrors.Unavailable(_store.Name, location);
     }
 
-    private StateLocation Locate(int partition) => _context.Assignor.Orders is MemberOrders orders && partition < orders.Endpoints.Length
-        ? new StateLocation(partition, orders.Active.Contains(partition), orders.Endpoints[partition])
-        : throw RuntimeErrors.Unavailable(_store.Name, null);
+    private StateLocation Locate(int partition) =>
+        _context.Assignor is { IsConfirmed: true, Orders: MemberOrders orders } && partition < orders.Endpoints.Length
+            ? new StateLocation(partition, orders.Active.Contains(partition), orders.Endpoints[partition])
+            : throw RuntimeErrors.Unavailable(_store.Name, null);
 
     private int FindPartition(ReadOnlyMemory<byte> key) =>
         _context.FindPartition(key.Span[..^((_keys as IWindowedSerde)?.WindowBytes ?? 0)], CountPartitions());

@@ -10,14 +10,15 @@ internal sealed class InstanceTally(ILogger log, TimeProvider time)
     private static readonly TimeSpan DegradedTime = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<Counter, long> _warnedAt = [];
-    private long? _futureAt;
+    private long _latenessAt;
+    private string? _lateness;
 
     public Counters Counts { get; } = new();
 
     public Exception? LastError { get; set; }
 
-    /// <summary>Records were late because a task's stream time is ahead of the clock.</summary>
-    public void OnFutureTime() => _futureAt = time.GetTimestamp();
+    /// <summary>Records were late that don't look like stragglers.</summary>
+    public void OnLateness(string sentence) => (_latenessAt, _lateness) = (time.GetTimestamp(), sentence);
 
     /// <summary>Returns what has made results wrong in the last minutes, or null. Stragglers are normal, and are only counted.</summary>
     public string? FindRecentLoss()
@@ -25,9 +26,7 @@ internal sealed class InstanceTally(ILogger log, TimeProvider time)
         if (HasWarnedWithin(Counter.OutOfRange, DegradedTime)) return "Records were deleted before they were processed.";
         if (HasWarnedWithin(Counter.WrongPartition, DegradedTime)) return "Keys are in wrong partitions. The log says what to do.";
         if (HasWarnedWithin(Counter.NoKey, DegradedTime)) return "Records without a key were dropped. The log says where.";
-        return _futureAt is { } seenAt && time.GetElapsedTime(seenAt) < DegradedTime
-            ? "Records are dropped as late, because a time in the future has closed their windows."
-            : null;
+        return time.GetElapsedTime(_latenessAt) < DegradedTime ? _lateness : null;
     }
 
     public void Warn(Counter counter, string task, string what)

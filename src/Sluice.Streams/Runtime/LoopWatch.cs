@@ -84,6 +84,7 @@ internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Upkeep up
     {
         if (context.Now - _tickedAt > Patience) return $"A handler or a commit has taken more than {Patience.Seconds} seconds so far.";
         if (_trouble is { } action && context.Now - _troubleAt < Echo) return $"The application can't {action}. Its log says why.";
+        if (context.Assignor is { Orders: not null, IsConfirmed: false }) return "The instance has lost contact with its group.";
         if (Array.Find(tasks.All, static task => task.Problem is not null) is { } failed)
             return $"The task {failed.Name} has started again after a failure. The log says why.";
         if (upkeep.Problem is { } chore) return $"The application can't {chore}. Its log says why.";

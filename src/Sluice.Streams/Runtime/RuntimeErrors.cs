@@ -49,11 +49,17 @@ internal static class RuntimeErrors
     public static KafkaException NoMember() =>
         new(new Error(ErrorCode.UnknownMemberId, "SLU5309", "The instance is no longer a member of its group.", IsRetriable: true));
 
+    public static KafkaException RestoreEndedEarly(TopicPartition changelog, long read, long written) => new(new Error(
+        ErrorCode.NotLeaderOrFollower,
+        "SLU5311",
+        $"A broker has said that {changelog} ends at offset {read}, but it is committed up to {written}.",
+        IsRetriable: true));
+
     public static StateUnavailableException Unavailable(string store, StateLocation? location)
     {
         string reason = location switch
         {
-            null => $"This instance doesn't know where the state {store} is, because it is not in its group. Try again.",
+            null => $"This instance doesn't know where the state {store} is, because it has no contact with its group. Try again.",
             { IsLocal: true } => $"Partition {location.Partition} of the state {store} is being restored. Try again.",
             { Endpoint: null } => $"Partition {location.Partition} of the state {store} is on another instance, which has no Endpoint.",
             _ => $"Partition {location.Partition} of the state {store} is on the instance {location.Endpoint}. Ask there.",

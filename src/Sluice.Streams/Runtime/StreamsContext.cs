@@ -26,7 +26,7 @@ internal sealed record StreamsContext(
 
     public TimeSpan Now => Time.GetElapsedTime(_start);
 
-    public StreamsAssignor Assignor { get; } = new();
+    public StreamsAssignor Assignor { get; } = new(Time);
 
     public InstanceTally Tally { get; } = new(Log, Time);
 

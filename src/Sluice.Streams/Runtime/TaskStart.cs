@@ -18,19 +18,21 @@ internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitte
         StreamsContext context, RawConsumer consumer, StreamTask task, TopicPartition[] inputs, CancellationToken cancellationToken)
     {
         // Starts are read before the committed offsets and ends after them, so that another owner's progress never looks like a loss.
-        Dictionary<TopicPartition, long> starts = await ListAsync(inputs, OffsetSpec.Earliest).ConfigureAwait(false);
+        Dictionary<TopicPartition, long> starts = await ListAsync(context, inputs, OffsetSpec.Earliest, cancellationToken)
+            .ConfigureAwait(false);
 
         // This waits for an earlier owner's open transaction. With an earlier topology, a store may have been fed by other inputs.
         var siblings = context.Topology.Subtopologies.SelectMany(part => context.FindInputs(part, task.Partition));
         var committed = await consumer.GetCommittedAsync(siblings, cancellationToken).ConfigureAwait(false);
 
-        TopicPartition[] changelogs = [.. task.State.Stores.Select(static store => store.Partition)];
-        Dictionary<TopicPartition, long> ends = await ListAsync([.. inputs, .. changelogs], OffsetSpec.Latest).ConfigureAwait(false);
-        foreach (TopicPartition changelog in changelogs)
+        Dictionary<TopicPartition, long> written = task.State.Stores
+            .ToDictionary(static store => store.Partition, store => FindChangelogEnd(committed.Values, store.Partition.Topic));
+        var reached = written.Concat(inputs.ToDictionary(static id => id, id => committed.GetValueOrDefault(id).Offset.Value));
+        Dictionary<TopicPartition, long> ends = await FindEndsAsync(context, new(reached), cancellationToken).ConfigureAwait(false);
+        foreach ((TopicPartition changelog, long length) in written)
         {
-            long written = FindChangelogEnd(committed.Values, changelog.Topic);
-            if (ends[changelog] >= written) continue;
-            throw RuntimeErrors.ChangelogLost(context.Id, $"{changelog}", $"ends at offset {ends[changelog]}, but had reached {written}");
+            if (ends[changelog] >= length) continue;
+            throw RuntimeErrors.ChangelogLost(context.Id, $"{changelog}", $"ends at offset {ends[changelog]}, but had reached {length}");
         }
 
         var offsets = new List<TopicPartitionOffset>();
@@ -45,13 +47,29 @@ internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitte
         }
 
         await task.State.RestoreAsync(context.Client, cancellationToken).ConfigureAwait(false);
+        if (task.State.Stores.FirstOrDefault(store => store.Position.Offset < written[store.Partition]) is { } behind)
+            throw RuntimeErrors.RestoreEndedEarly(behind.Partition, behind.Position.Offset, written[behind.Partition]);
         if (committed.Count == 0 && task.State.Stores.Any(HasEntries)) context.Log.StateHasNoOffsets(task.Name);
         return new TaskStart([.. offsets], deleted == 0 && inputs.All(committed.ContainsKey), deleted);
-
-        async Task<Dictionary<TopicPartition, long>> ListAsync(TopicPartition[] partitions, OffsetSpec at) =>
-            (await context.Client.Admin.ListOffsetsAsync(partitions, at, cancellationToken: cancellationToken).ConfigureAwait(false))
-            .ToDictionary(static result => result.Item, static result => result.EnsureSuccess().Offset.Value);
     }
+
+    /// <summary>A leader that was paused can tell an old end before it learns that it was replaced. So a loss must be confirmed.</summary>
+    private static async Task<Dictionary<TopicPartition, long>> FindEndsAsync(
+        StreamsContext context, Dictionary<TopicPartition, long> reached, CancellationToken cancellationToken)
+    {
+        const int Confirmations = 4;
+        for (int attempt = 0; ; attempt++)
+        {
+            var ends = await ListAsync(context, reached.Keys, OffsetSpec.Latest, cancellationToken).ConfigureAwait(false);
+            if (attempt == Confirmations || ends.All(end => end.Value >= reached[end.Key])) return ends;
+            await Task.Delay(TimeSpan.FromSeconds(1), context.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<Dictionary<TopicPartition, long>> ListAsync(
+        StreamsContext context, IEnumerable<TopicPartition> partitions, OffsetSpec at, CancellationToken cancellationToken) =>
+        (await context.Client.Admin.ListOffsetsAsync(partitions, at, cancellationToken: cancellationToken).ConfigureAwait(false))
+        .ToDictionary(static result => result.Item, static result => result.EnsureSuccess().Offset.Value);
 
     private static bool HasEntries(CommittedStore store) => store.MaxTime >= 0;
 

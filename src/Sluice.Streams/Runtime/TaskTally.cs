@@ -9,6 +9,9 @@ internal sealed class TaskTally(StreamsContext context, string task)
     /// <summary>The clocks of honest producers differ by less.</summary>
     private const long MaxSkewMs = 10 * TimeSpan.MillisecondsPerMinute;
 
+    /// <summary>Fewer late records in one commit are taken for stragglers, whatever their share is.</summary>
+    private const int ManyLate = 100;
+
     private readonly Dictionary<Counter, DroppedRecord> _examples = [];
     private TopicPartitionOffset _misplaced;
 
@@ -38,7 +41,9 @@ internal sealed class TaskTally(StreamsContext context, string task)
         if (_examples.TryGetValue(Counter.Late, out DroppedRecord late))
         {
             bool isAhead = late.StreamTime > context.Time.GetUtcNow().ToUnixTimeMilliseconds() + MaxSkewMs;
-            if (isAhead) total.OnFutureTime();
+            bool areMany = Counts[Counter.Late] >= Math.Max(ManyLate, Counts[Counter.Processed] / 10);
+            if (isAhead) total.OnLateness("Records are dropped as late, because a time in the future has closed their windows.");
+            else if (areMany) total.OnLateness("Many records were dropped as late. Their windows may need more grace.");
         }
         if (Counts[Counter.OutOfRange] > 0) total.Warn(Counter.OutOfRange, task, "has missed records, which were deleted too early.");
         if (Counts[Counter.WrongPartition] > 0)

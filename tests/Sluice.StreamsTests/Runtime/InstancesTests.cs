@@ -53,6 +53,25 @@ public sealed class InstancesTests : ShopFixture
         static ValueTask<int> CountKeysAsync(Instance shop) => shop.Counts.ScanAsync(shop.Status.Partitions[0], Token).CountAsync(Token);
     }
 
+    [Fact]
+    public async Task An_instance_that_is_cut_off_from_its_group_stops_answering_when_its_session_ends()
+    {
+        await SendAsync(A, "x");
+        Instance shop = await StartAsync(Count);
+        await shop.IdleAsync();
+
+        var heartbeats = Cluster.Faults.On(ApiKey.Heartbeat).Times(int.MaxValue).Hold();
+        await heartbeats.Entered;
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(16), Token);
+        Assert.Null((await Assert.ThrowsAsync<StateUnavailableException>(() => shop.CountAsync(D))).Location);
+        Assert.Matches("lost contact", (await shop.CheckHealthAsync()).Description);
+
+        heartbeats.Release();
+        await SendAsync(A, "x");
+        await shop.IdleAsync();
+        Assert.Equal((2, "1 2"), (await shop.CountAsync(A), await ReadOutputAsync<long>()));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

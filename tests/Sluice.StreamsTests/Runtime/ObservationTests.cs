@@ -37,6 +37,23 @@ public sealed class ObservationTests : ShopFixture
         Assert.Same(shop.App, shop.Host.Services.GetStreams("shop"));
     }
 
+    [Theory]
+    [InlineData(0, 1, "Healthy")]
+    [InlineData(0, 1000, "Degraded Many records")]
+    [InlineData(30, 1, "Degraded .*time in the future")]
+    public async Task Late_records_degrade_the_health_unless_they_are_stragglers(int minutesAhead, int late, string expected)
+    {
+        var record = new ProducerRecord<string, string>("in", A, "x") { Timestamp = Cluster.Time.GetUtcNow().AddMinutes(minutesAhead) };
+        await SendAsync([record, .. Enumerable.Repeat(record with { Timestamp = Cluster.Time.GetUtcNow().AddHours(-1) }, late)]);
+        Instance shop = await StartAsync(streams =>
+            streams.From<string, string>("in").GroupByKey().Window(TimeWindows.Tumbling(TimeSpan.FromMinutes(1))).Count("counts"));
+        await shop.IdleAsync();
+
+        HealthReportEntry health = await shop.CheckHealthAsync();
+        Assert.Matches(expected, $"{health.Status} {health.Description}");
+        Assert.Equal(late, (long)health.Data["dropped.late"]);
+    }
+
     [Fact]
     public async Task Keys_from_librdkafka_are_found_with_its_partitioner()
     {

@@ -85,7 +85,7 @@ public sealed class PlacementTests
 
     private sealed record Member(string Id, string[] Topics, int Standbys)
     {
-        public StreamsAssignor Assignor { get; } = new() { Report = new MemberReport(Id, Standbys, [], []) };
+        public StreamsAssignor Assignor { get; } = new(TimeProvider.System) { Report = new MemberReport(Id, Standbys, [], []) };
 
         public IReadOnlyList<TopicPartition> Owned { get; set; } = [];
 

@@ -32,6 +32,8 @@ public sealed class PublicApiTests
     [InlineData("Sluice.OpenTelemetry")]
     [InlineData("Sluice.Outbox")]
     [InlineData("Sluice.Outbox.EntityFrameworkCore")]
+    [InlineData("Sluice.Streams")]
+    [InlineData("Sluice.Streams.Sqlite")]
     [InlineData("Sluice.Testing")]
     [InlineData("Sluice.Testing.Registry")]
     public void A_package_offers_what_its_file_says(string package)

@@ -96,7 +96,9 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
             ErrorCode error;
             try
             {
+                TimeSpan sentAt = _group.Runtime.Uptime;
                 error = await _requests.BeatAsync(_member, cancellationToken).Stay();
+                if (error is ErrorCode.None or ErrorCode.RebalanceInProgress) _group.OnConfirmed(sentAt);
                 if (error == ErrorCode.GroupAuthorizationFailed) throw _group.CreateError(error);
                 refusals.OnAccepted();
                 failures = 0;

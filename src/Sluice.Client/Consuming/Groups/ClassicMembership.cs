@@ -131,6 +131,7 @@ internal sealed class ClassicMembership : BackgroundMembership
         _heartbeats = new ClassicHeartbeats(Group, _requests, _member, News.Set);
         if (joined.Leader == joined.MemberId)
             _leader = await ClassicLeader.LeadAsync(joined, Group.Topics, custom, cancellationToken).Stay();
+        TimeSpan sentAt = Group.Runtime.Uptime;
         SyncGroupResponse synced = await _requests.SyncAsync(_member, joined.ProtocolName, _leader?.Assignments ?? [], cancellationToken)
             .Stay();
         if (synced.ErrorCode != 0)
@@ -141,6 +142,7 @@ internal sealed class ClassicMembership : BackgroundMembership
         _heartbeats.OnSynced();
         IReadOnlyList<TopicPartition> assignment = ConsumerProtocol.ReadAssignment(synced.Assignment);
         _member = _member with { Previous = new StickyUserData(assignment, joined.GenerationId) };
+        Group.OnConfirmed(sentAt);
         custom?.OnAssignment(new AssignorResult(assignment, ConsumerProtocol.ReadUserData(synced.Assignment)));
         Group.Log.Joined(Group.GroupId, joined.MemberId, joined.GenerationId);
         return assignment;

@@ -18,6 +18,9 @@ internal sealed record GroupContext(
     /// <summary>True if the application processes records for longer than <c>max.poll.interval.ms</c>.</summary>
     public bool HasExceededPollInterval => Runtime.Uptime - Consumer.LastPoll > Settings.MaxPollInterval;
 
+    /// <summary>The coordinator has accepted a request. The session may have begun again as early as that was sent.</summary>
+    public void OnConfirmed(TimeSpan sentAt) => Settings.CustomAssignor?.OnConfirmed(sentAt + Settings.SessionTimeout - Runtime.Uptime);
+
     /// <summary>Creates the exception for an error that joining again doesn't help against.</summary>
     public KafkaException CreateError(ErrorCode error, string? message = null) => error == ErrorCode.FencedInstanceId
         ? GroupErrors.Fenced(GroupId, Settings.GroupInstanceId)
