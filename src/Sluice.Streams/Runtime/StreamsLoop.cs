@@ -220,7 +220,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
             use();
             return true;
         }
-        catch (Exception failure) when (failure is StateException or KafkaException)
+        catch (StateException failure)
         {
             Restart(task, $"store the state of {task.Name}", failure);
             return false;

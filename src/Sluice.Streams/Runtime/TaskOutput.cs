@@ -15,11 +15,16 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
     /// <summary>The headers of a batch and of a record take at most this.</summary>
     private const int FramingBytes = 100;
 
+    private readonly (string Topic, int Partitions, int WindowBytes)[] _keyedInputs =
+    [
+        .. from source in task.Part.Sources
+           where source is { IsKeyed: true, IsRepartition: false }
+           select (source.Name, context.PartitionCounts[source.Name], source.WindowBytes),
+    ];
+
     private readonly int _maxRecordBytes = context.Options.Producer.MaxRequestSize ?? (1 << 20);
     private readonly List<DroppedRecord> _drops = []; // of the current unit
     private TaskInput? _input; // of the last record
-    private int _keyedPartitions; // of that input, or 0 if its keys may be anywhere
-    private int _windowBytes; // at the end of its keys
     private long _offset; // of the current unit, or -1 if that is no record
     private bool _isMisplaced;
     private int _recordsBefore;
@@ -44,7 +49,7 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
 
     public void Send(in OutputRecord record)
     {
-        ThrowIfTooLarge(record);
+        ThrowIfTooLarge(record.Topic, (long)(record.Key?.Length ?? 0) + (record.Value?.Length ?? 0));
         if (_span is null) Records.Add(record);
         else Records.Add(record with { Headers = TraceContext.Add(record.Headers, _span)! });
     }
@@ -53,9 +58,7 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
     {
         ReadOnlyMemory<byte>? bytes = null;
         if (value is not null) bytes = value;
-        var record = new OutputRecord(changelog.Topic, key, bytes, timestamp, Headers.Empty, WindowBytes: 0);
-        ThrowIfTooLarge(record);
-        Changes.Add(record);
+        Changes.Add(new OutputRecord(changelog.Topic, key, bytes, timestamp, Headers.Empty, WindowBytes: 0));
     }
 
     public void Dropped(in DroppedRecord record) => _drops.Add(record);
@@ -64,10 +67,8 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
 
     public void Started(TaskInput input, in InputRecord record)
     {
-        if (input != _input) SwitchTo(input);
-        (_recordsBefore, _offset) = (Records.Count, record.Offset);
-        _isMisplaced = _keyedPartitions > 1 && record.Key is { } key && key.Length >= _windowBytes
-            && context.FindPartition(key.Span[..^_windowBytes], _keyedPartitions) != task.Partition;
+        (_input, _recordsBefore, _offset) = (input, Records.Count, record.Offset);
+        _isMisplaced = record.Key is { } key && IsMisplaced(input.Topic, key.Span);
         if (StreamsTelemetry.ObservesRecords) BeginObserving(record);
     }
 
@@ -94,21 +95,21 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
         Tally.OnCommitted();
     }
 
-    private void SwitchTo(TaskInput input)
+    /// <summary>Here, it is the failure of one record. In the producer, it would abort the task's transactions for ever.</summary>
+    public void ThrowIfTooLarge(string topic, long keyAndValueBytes)
     {
-        (_input, _keyedPartitions) = (input, 0);
-        for (int i = 0; i < task.Part.Sources.Count; i++)
-        {
-            if (task.Part.Sources[i] is { IsKeyed: true, IsRepartition: false } source && source.Name == input.Topic)
-                (_keyedPartitions, _windowBytes) = (context.PartitionCounts[input.Topic], source.WindowBytes);
-        }
+        long bytes = FramingBytes + keyAndValueBytes;
+        if (bytes > _maxRecordBytes) throw RuntimeErrors.TooLarge(topic, bytes, _maxRecordBytes);
     }
 
-    /// <summary>Here, it is the failure of one record. In the producer, it would abort the transaction of all tasks for ever.</summary>
-    private void ThrowIfTooLarge(in OutputRecord record)
+    private bool IsMisplaced(string topic, ReadOnlySpan<byte> key)
     {
-        long bytes = (long)FramingBytes + (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
-        if (bytes > _maxRecordBytes) throw RuntimeErrors.TooLarge(record.Topic, bytes, _maxRecordBytes);
+        foreach ((string keyedTopic, int partitions, int windowBytes) in _keyedInputs)
+        {
+            if (keyedTopic != topic) continue;
+            return key.Length >= windowBytes && context.FindPartition(key[..^windowBytes], partitions) != task.Partition;
+        }
+        return false;
     }
 
     // An observer's exception must not count as a failure of the record.

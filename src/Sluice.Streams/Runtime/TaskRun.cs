@@ -15,6 +15,7 @@ internal sealed class TaskRun
     {
         (_context, Owner) = (context, task);
         Output = new TaskOutput(context, consumer, task);
+        task.State.CheckSizesWith((changelog, bytes) => Output.ThrowIfTooLarge(changelog, bytes));
         _core = new TaskCore(task.Part, task.State, Output, context.Services, context.Time);
         Failures = new FailedUnits(context, task, _core, Output);
         Feeds =

@@ -62,6 +62,19 @@ public sealed class FailedRecordTests : ShopFixture
     }
 
     [Fact]
+    public async Task A_record_that_would_make_its_state_too_large_becomes_a_dead_letter()
+    {
+        Settings[WhenExhausted] = "DeadLetter";
+        Settings["Kafka:Streams:shop:Producer:MaxRequestSize"] = "1000";
+        await SendAsync(A, "x", new string('y', 1000), "z");
+        Instance shop = await StartAsync(streams => streams.From<string, string>("in").GroupByKey().Reduce("texts", string.Concat));
+        await shop.IdleAsync();
+
+        Assert.Equal("xz", await shop.App.Store<string, string>("texts").GetAsync(A, Token));
+        Assert.Equal("SLU5308", Assert.Single(await ReadAsync<string>("in.shop.DLT")).Headers.GetString("sluice-error-id"));
+    }
+
+    [Fact]
     public async Task A_result_that_the_broker_refuses_blocks_only_its_task_until_it_fits()
     {
         await Kafka.Admin.AlterConfigAsync(ConfigTarget.Topic("out"), [ConfigChange.Set("max.message.bytes", "500")], false, Token);
