@@ -4,15 +4,33 @@ using ZstdSharp.Unsafe;
 namespace Sluice.Protocol.Compression;
 
 /// <summary>
-/// Zstandard's own C library, which is faster than ZstdSharp's translation of it. Only the native program may contain it
-/// (Sluice.Cli's Zstd.props). Packages and other builds never load it.
+/// Zstandard's own C library, which is faster than ZstdSharp's translation of it. Only the native program uses it, linked statically
+/// or dynamically (Sluice.Cli's Zstd.props). Packages and other builds never load it.
 /// </summary>
 internal static unsafe partial class LinkedZstd
 {
-    /// <summary>The linker finds the functions under this name. Only tests load a file of that name.</summary>
+    /// <summary>The linker finds the functions under this name. Otherwise, the file is beside the program or in the system.</summary>
     public const string Library = "libzstd.so.1";
 
-    public static bool IsLinked { get; } = AppContext.TryGetSwitch("Sluice.LinkedZstd", out bool isLinked) && isLinked;
+    /// <summary>Versions before 1.5.7 accept corrupt frames that Java's consumers refuse.</summary>
+    private const uint LeastVersion = 1_05_07;
+
+    public static bool IsLinked { get; } = AppContext.TryGetSwitch("Sluice.LinkedZstd", out bool isWanted) && isWanted && IsAvailable();
+
+    public static bool IsAvailable()
+    {
+        try
+        {
+            return GetVersion() >= LeastVersion;
+        }
+        catch (Exception exception) when (exception is DllNotFoundException or EntryPointNotFoundException or BadImageFormatException)
+        {
+            return false;
+        }
+    }
+
+    [LibraryImport(Library, EntryPoint = "ZSTD_versionNumber")]
+    private static partial uint GetVersion();
 
     [LibraryImport(Library, EntryPoint = "ZSTD_createDCtx")]
     public static partial void* CreateContext();

@@ -8,8 +8,7 @@ public sealed class TidyTests
 
     private static readonly string[] Kinds =
     [
-        ".cs", ".csproj", ".props", ".proj", ".slnx", ".md", ".msg", ".json", ".tsv", ".txt", ".editorconfig", ".gitignore",
-        ".gitattributes",
+        ".cs", ".csproj", ".props", ".slnx", ".md", ".msg", ".json", ".tsv", ".txt", ".editorconfig", ".gitignore", ".gitattributes",
         ".sh", ".java", ".js", ".html", ".css", ".rsp", ".hex", ".properties", ".gz", ".bin", ".c", ".svg", ".png", ".slnf",
         ".jsonl", ".pem", ".p12", ".jks", ".crl", ".yml", ".ts", ".tsx", ".mjs", ".targets", ".yaml", ".tpl",
     ];

@@ -1,20 +1,15 @@
-using System.Runtime.InteropServices;
 using Sluice.Protocol.Compression;
 using Xunit;
 
 namespace Sluice.Tests.Protocol.Compression;
 
-/// <summary>Loads the system's libzstd in place of the one that the native program links.</summary>
+/// <summary>Loads the packaged libzstd that the native program gets.</summary>
 public sealed class LinkedZstdTests
 {
-    private const uint LeastVersion = 1_05_07;
-
-    private delegate uint VersionNumber();
-
     [Fact]
     public void Sound_damaged_and_oversized_frames_get_the_same_verdicts_and_bytes_from_both_decompressors()
     {
-        Assert.SkipUnless(InstalledVersion() >= LeastVersion, "It needs libzstd 1.5.7 or later. LD_LIBRARY_PATH can name its folder.");
+        Assert.SkipUnless(LinkedZstd.IsAvailable(), "It needs libzstd 1.5.7 or later. LD_LIBRARY_PATH can name its folder.");
         var random = new Random(1);
         var verdicts = new HashSet<CodecStatus>();
         using var managed = new BoundedBuffer(0);
@@ -44,8 +39,4 @@ public sealed class LinkedZstdTests
         }
         Assert.Equal([CodecStatus.Ok, CodecStatus.Malformed, CodecStatus.TooLarge], verdicts.Order());
     }
-
-    private static uint InstalledVersion() => NativeLibrary.TryLoad(LinkedZstd.Library, out nint library)
-        ? Marshal.GetDelegateForFunctionPointer<VersionNumber>(NativeLibrary.GetExport(library, "ZSTD_versionNumber"))()
-        : 0;
 }
