@@ -147,6 +147,14 @@ public static unsafe class FileCalls
         return Errno.None;
     }
 
+    /// <summary>Turns <c>O_DIRECT</c> on or off for a file without other status flags. Returns false if that is refused.</summary>
+    public static bool TrySetDirect(int descriptor, bool isOn)
+    {
+        const int SetStatusFlags = 4;
+        int direct = Processor.IsX64 ? 0x4000 : 0x10000;
+        return Libc.Fcntl(descriptor, SetStatusFlags, isOn ? direct : 0) == 0;
+    }
+
     /// <summary>Flushes the data and size of a file, but not its times (<c>fdatasync</c>). For errors, see <see cref="Sync"/>.</summary>
     public static Errno SyncData(int descriptor)
     {

@@ -52,6 +52,9 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
     internal static partial int FcntlLock(int descriptor, int command, FileLock* argument);
 
+    [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
+    internal static partial int Fcntl(int descriptor, int command, nint argument);
+
     /// <summary>Returns the error number instead of setting errno.</summary>
     [LibraryImport(Library, EntryPoint = "posix_fadvise")]
     internal static partial int PosixFAdvise(int descriptor, long offset, long length, int advice);

@@ -8,9 +8,10 @@ namespace Sluice.Storage.Disks;
 /// descriptor to the next file, so whoever shares this object must count its users, as <c>FileLeases</c> does. Our own check only turns a
 /// mistake into an error; it does not prevent a race.
 /// </summary>
-internal sealed class LinuxFile(int descriptor, string path, long knownLength = -1) : IDiskFile
+internal sealed class LinuxFile(int descriptor, string path, long knownLength = -1) : IDiskFile, IUncachedFile
 {
     private int _descriptor = descriptor;
+    private bool? _isDirect;
 
     /// <inheritdoc/>
     public int Descriptor => _descriptor;
@@ -41,6 +42,21 @@ internal sealed class LinuxFile(int descriptor, string path, long knownLength = 
     /// <inheritdoc/>
     public void WriteAt(long position, ReadOnlySpan<NativeSlice> slices) =>
         LinuxFailure.ThrowIf(FileCalls.WriteAt(Live("write"), slices, position).Error, "write", path);
+
+    /// <inheritdoc/>
+    public void WriteUncached(long position, ReadOnlySpan<byte> bytes)
+    {
+        _isDirect ??= FileCalls.TrySetDirect(Live("write"), isOn: true);
+        Errno error = FileCalls.WriteAt(Live("write"), bytes, position).Error;
+        if (error == Errno.EINVAL && _isDirect.Value)
+        {
+            // The disk has larger blocks.
+            _isDirect = !FileCalls.TrySetDirect(Live("write"), isOn: false);
+            error = FileCalls.WriteAt(Live("write"), bytes, position).Error;
+        }
+
+        LinuxFailure.ThrowIf(error, "write", path);
+    }
 
     /// <inheritdoc/>
     public void Flush() => LinuxFailure.ThrowIf(FileCalls.Sync(Live("fsync")), "fsync", path);

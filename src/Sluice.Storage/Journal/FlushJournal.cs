@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Sluice.Base;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
@@ -12,7 +13,7 @@ namespace Sluice.Storage.Journal;
 /// <param name="disk">Its disk, which must not make room: on a full disk, the logs can do without the journal.</param>
 internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
 {
-    private const int BufferBytes = 4 * JournalEntry.MaxLength;
+    private const int BufferBytes = 1 << 20;
 
     private byte[]? _buffer;
     private JournalFile? _current;
@@ -74,15 +75,17 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
 
     private void Write(JournalFile file, ReadOnlySpan<LogTail> tails)
     {
-        Span<byte> buffer = _buffer ??= new byte[BufferBytes];
+        _buffer ??= GC.AllocateUninitializedArray<byte>(IUncachedFile.BlockBytes + BufferBytes, pinned: true);
+        int toBlock = (int)(-Marshal.UnsafeAddrOfPinnedArrayElement(_buffer, 0) & (IUncachedFile.BlockBytes - 1));
+        Span<byte> buffer = _buffer.AsSpan(toBlock, BufferBytes);
         int used = 0;
         foreach (ref readonly LogTail tail in tails)
         {
             Check.That(tail.Ticket.LastFile == file && tail.Length > 0);
             var entry = new JournalEntry(tail.Length, tail.Ticket.Id, tail.Ticket.Segment.BaseOffset, tail.Position, file.FlushedBytes);
-            if (used + entry.Size > buffer.Length)
+            if (used + entry.Size + JournalFile.MaxPaddingBytes > buffer.Length)
             {
-                file.Append(buffer[..used]);
+                file.Append(buffer, used);
                 used = 0;
             }
 
@@ -91,7 +94,7 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
             used += entry.Size;
         }
 
-        if (used > 0) file.Append(buffer[..used]);
+        if (used > 0) file.Append(buffer, used);
     }
 
     /// <summary>Returns false if the segment was truncated or deleted since. Its writer has then flushed what is left.</summary>

@@ -10,6 +10,8 @@ namespace Sluice.Storage.Journal;
 /// </summary>
 internal sealed class JournalFile(LogDirectory directory, IDisk disk, long number) : IDisposable
 {
+    public const int MaxPaddingBytes = JournalEntry.HeaderSize + IUncachedFile.BlockBytes;
+
     private const string Prefix = ".sluice_journal_";
 
     private readonly string _path = string.Create(CultureInfo.InvariantCulture, $"{directory.Path}/{Prefix}{number:D12}");
@@ -35,12 +37,28 @@ internal sealed class JournalFile(LogDirectory directory, IDisk disk, long numbe
     public static string[] List(IDisk disk, string directory) =>
         [.. disk.List(directory, Prefix).Where(static file => !file.IsDirectory).Select(file => $"{directory}/{file.Name}")];
 
-    public void Append(ReadOnlySpan<byte> entries)
+    /// <summary>Writes the first bytes of a buffer, which must have room for <see cref="MaxPaddingBytes"/> more.</summary>
+    public void Append(Span<byte> buffer, int length)
     {
         _file ??= disk.Open(_path, DiskOpenMode.CreateNew);
-        _file.WriteAt(_writtenBytes, entries);
-        _writtenBytes += entries.Length;
-        directory.Space.OnWritten(entries.Length);
+        if (_file is IUncachedFile uncached)
+        {
+            // An entry with a ticket that nobody has fills the last block.
+            int zeros = IUncachedFile.BlockBytes - ((length + JournalEntry.HeaderSize) % IUncachedFile.BlockBytes);
+            var padding = new JournalEntry(zeros, Ticket: 0, BaseOffset: 0, Position: 0, FlushedBytes);
+            buffer.Slice(length, padding.Size).Clear();
+            padding.Write(buffer[length..]);
+            length += padding.Size;
+            AdmittedBytes += padding.Size;
+            uncached.WriteUncached(_writtenBytes, buffer[..length]);
+        }
+        else
+        {
+            _file.WriteAt(_writtenBytes, buffer[..length]);
+        }
+
+        _writtenBytes += length;
+        directory.Space.OnWritten(length);
     }
 
     public void Flush()

@@ -55,7 +55,7 @@ internal sealed class JournalTicket(ulong id, LogSegment segment, bool mayBeOnOt
     public static void Issue(LogState state, FlushJournal journal)
     {
         if (state.TopicId == Uuid.MetadataTopic || state.Directory.IsBelowReserve) return;
-        var ticket = new JournalTicket(state.Directory.Random.Next(), state.Segments.Active, state.MayBeOnOtherVolume);
+        var ticket = new JournalTicket(Math.Max(1, state.Directory.Random.Next()), state.Segments.Active, state.MayBeOnOtherVolume);
         try
         {
             journal.Disk.Open($"{state.Path}/{ticket.Name}", DiskOpenMode.OpenOrCreate).Dispose();

@@ -1,11 +1,13 @@
 using Sluice.Base;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Disks.Reopening;
 using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Moves;
 using Sluice.Storage.Recovery;
 using Sluice.Storage.Segments;
+using Sluice.Tests.Storage.Disks;
 using Sluice.Tests.Storage.Logs;
 using Xunit;
 
@@ -248,6 +250,38 @@ public sealed class JournalTests : IDisposable
         using var started = new LogFixture(disk: CutPower());
         new JournalReplay(started.Directory).Run();
         Assert.True(_fixture.File(0, SegmentFiles.Log).SequenceEqual(started.File(0, SegmentFiles.Log)));
+    }
+
+    /// <summary>On Linux, each write is padded to whole blocks. These entries end just before a border, at it, and just after it.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_journal_works_on_a_real_disk(bool isPortable)
+    {
+        using var folder = new TemporaryFolder();
+        IDisk disk = isPortable || !OperatingSystem.IsLinux() ? new ReopeningDisk(new PortableDisk()) : new LinuxDisk();
+        using var real = new LogFixture(disk: disk, root: folder.Path);
+        FlushJournal journal = real.Directory.StartJournal();
+        FlushAlone(real, 'a');
+        int overhead = JournalEntry.HeaderSize + new Batch { ValueSize = 1_000 }.Bytes().Length - 1_000;
+        foreach (int toBorder in (int[])[33, 32, 31, 0, -1])
+        {
+            real.AppendOk(new Batch { ValueSize = IUncachedFile.BlockBytes - overhead - toBorder });
+            LogTail tail = LogTail.Of(real.Log.State)!.Value;
+            Assert.True(journal.TryAdmit(tail));
+            journal.Commit([tail]);
+            tail.Complete(real.Log.State);
+        }
+        journal.Seal();
+        real.Log.Dispose();
+        byte[] whole = real.File(0, SegmentFiles.Log);
+        real.WriteFile(SegmentFiles.Path(real.Path, 0, SegmentFiles.Log), whole[..BatchBytes]);
+
+        var replay = new JournalReplay(real.Directory);
+        replay.Run();
+
+        Assert.Equal(whole, real.File(0, SegmentFiles.Log));
+        Assert.Empty(replay.CorruptFiles);
     }
 
     private static List<MemoryDisk> CutPowerAtEachStep(MemoryDisk disk, Action work)

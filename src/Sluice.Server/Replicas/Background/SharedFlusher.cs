@@ -146,7 +146,7 @@ internal sealed class SharedFlusher : ILaneWork
             }
             if (mustList) ListSegments(partition);
         }
-        _wake.PostAll();
+        _wake.PostTogether();
     }
 
     private void ListSegments(Partition partition) => partition.Submit(new LogTask((_, _) => partition.Log?.ListSegments()), Lane);
