@@ -6,7 +6,7 @@ using Sluice.Storage.Logs;
 namespace Sluice.Storage.Journal;
 
 /// <summary>
-/// Lets the logs of a directory share one flush: their new bytes are copied from the page cache into one file, and only that is flushed.
+/// Lets the logs of a directory share one flush: their new bytes are copied into one file, and only that is flushed.
 /// After a crash, <see cref="Recovery.JournalReplay"/> writes them to their segments again. Owned by one lane.
 /// </summary>
 /// <param name="directory">The log directory.</param>
@@ -21,6 +21,8 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
     private long _fileCount;
 
     public IDisk Disk => disk;
+
+    public RecentAppends Recent { get; } = new();
 
     /// <summary>True if there is a file to <see cref="Seal"/>.</summary>
     public bool HasOpenFile => _current is not null;
@@ -89,7 +91,8 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
                 used = 0;
             }
 
-            if (!TryRead(tail, buffer.Slice(used + JournalEntry.HeaderSize, tail.Length))) continue;
+            Span<byte> bytes = buffer.Slice(used + JournalEntry.HeaderSize, tail.Length);
+            if (!Recent.TryCopy(tail, bytes) && !TryRead(tail, bytes)) continue;
             entry.Write(buffer[used..]);
             used += entry.Size;
         }

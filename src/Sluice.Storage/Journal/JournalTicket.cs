@@ -35,6 +35,9 @@ internal sealed class JournalTicket(ulong id, LogSegment segment, bool mayBeOnOt
     /// <summary>The last journal file that may have entries with this ticket. Guarded by the log's lock.</summary>
     public JournalFile? LastFile { get; set; }
 
+    /// <summary>Where an append is in the segment and in <see cref="RecentAppends"/>, whose lock guards it.</summary>
+    public (int Position, int Length, long Start) LastAppend { get; set; }
+
     /// <summary>True if the journal may have the only durable copy of some records.</summary>
     public bool HasEntries => LastFile is { IsRetired: false };
 

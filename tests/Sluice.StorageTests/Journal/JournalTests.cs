@@ -252,6 +252,22 @@ public sealed class JournalTests : IDisposable
         Assert.True(_fixture.File(0, SegmentFiles.Log).SequenceEqual(started.File(0, SegmentFiles.Log)));
     }
 
+    [Fact]
+    public void Bytes_are_read_from_the_segment_if_other_logs_have_pushed_them_out_of_memory_or_they_are_several_appends()
+    {
+        LogTail tail = Admit('d');
+        Assert.True(_journal.Recent.TryCopy(tail, new byte[tail.Length]));
+        var other = new JournalTicket(99, tail.Ticket.Segment, mayBeOnOtherVolume: false);
+        BatchAppend filler = new Batch { ValueSize = 10_000 }.Append();
+        for (int i = 0; i <= RecentAppends.RingBytes / 10_000; i++) _journal.Recent.Add(other, 0, [filler.Bytes], filler.Bytes.Length);
+        _journal.Commit([tail]);
+        tail.Complete(Log.State);
+        Append(_fixture, 'e');
+        Share('f');
+
+        Assert.Equal("abcdef", Start(CutPower()));
+    }
+
     /// <summary>On Linux, each write is padded to whole blocks. These entries end just before a border, at it, and just after it.</summary>
     [Theory]
     [InlineData(true)]
