@@ -8,6 +8,7 @@ internal sealed class TaskRun
 {
     private readonly StreamsContext _context;
     private readonly TaskCore _core;
+    private readonly UpstreamBarrier _barrier;
     private readonly Dictionary<string, long> _lastWritten = []; // by changelog
     private bool _hasWorked; // since the last commit
 
@@ -25,6 +26,7 @@ internal sealed class TaskRun
                select new InputFeed(consumer, input, offset, isInternal: !context.Topology.InputTopics.Contains(input.Topic)),
         ];
         Output.Tally.Counts[Counter.OutOfRange] = start.Deleted;
+        _barrier = new UpstreamBarrier(context, Feeds);
         IsPaced = Pacer.IsNeeded(context.Topology, task.Part);
         _hasWorked = !start.IsCommitted;
     }
@@ -51,6 +53,7 @@ internal sealed class TaskRun
     public async ValueTask<bool> WorkAsync(CancellationToken cancellationToken)
     {
         foreach (InputFeed feed in Feeds) feed.Refresh();
+        _barrier.Apply(cancellationToken);
         Output.BeginSlice();
         bool hasWorked = false;
         do

@@ -66,7 +66,7 @@ internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitte
         }
     }
 
-    private static async Task<Dictionary<TopicPartition, long>> ListAsync(
+    public static async Task<Dictionary<TopicPartition, long>> ListAsync(
         StreamsContext context, IEnumerable<TopicPartition> partitions, OffsetSpec at, CancellationToken cancellationToken) =>
         (await context.Client.Admin.ListOffsetsAsync(partitions, at, cancellationToken: cancellationToken).ConfigureAwait(false))
         .ToDictionary(static result => result.Item, static result => result.EnsureSuccess().Offset.Value);

@@ -159,7 +159,7 @@ public sealed class ExactlyOnceTests : ShopFixture
         ProducerRecord<string, string> At(int second) => new("in", A, "x") { Timestamp = start.AddSeconds(second) };
 
         static void CountInWindows(StreamsBuilder streams) => streams.From<string, string>("in").GroupByKey()
-            .Window(TimeWindows.Tumbling(TimeSpan.FromSeconds(10))).Count("counts")
+            .Window(TimeWindows.Tumbling(TimeSpan.FromSeconds(10), grace: TimeSpan.FromSeconds(2))).Count("counts")
             .WhenClosed().SelectKey((key, _) => key.Key).To("out");
     }
 
