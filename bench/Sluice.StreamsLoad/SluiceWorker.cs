@@ -21,7 +21,7 @@ internal static class SluiceWorker
             if (job.IsOnDisk) options.UseSqlite();
         });
         await host.StartAsync();
-        await Job.WaitForEndAsync();
+        await Task.WhenAny(Job.WaitForEndAsync(), host.WaitForShutdownAsync());
         await host.StopAsync();
     }
 

@@ -36,8 +36,7 @@ internal sealed class SavedEntries : IEntries, IDisposable
         _put = database.Prepare("INSERT INTO entries VALUES (?1, ?2, ?3, ?4, ?5, ?6) "
             + "ON CONFLICT DO UPDATE SET timestamp = ?4, checksum = ?5, value = ?6");
         _delete = database.Prepare("DELETE FROM entries WHERE key = ?1 AND time = ?2 AND tag = ?3");
-        _expire = database.Prepare(
-            "DELETE FROM entries WHERE (key, time, tag) IN (SELECT key, time, tag FROM entries WHERE time < ?1 ORDER BY time LIMIT ?2)");
+        _expire = database.Prepare("DELETE FROM entries WHERE rowid IN (SELECT rowid FROM entries WHERE time < ?1 ORDER BY time LIMIT ?2)");
         _putCheckpoint = database.Prepare("REPLACE INTO checkpoint VALUES (1, ?1, ?2)");
         database.Execute("BEGIN"); // Otherwise, each read would be a transaction of its own.
     }
@@ -91,7 +90,7 @@ internal sealed class SavedEntries : IEntries, IDisposable
     /// <summary>Writes changes and their checkpoint in one transaction. After a failure, this object can only be disposed.</summary>
     public void Save(EntryMap changes, long expiredBefore, Checkpoint checkpoint)
     {
-        // In the order of the tree, each page is read and written once.
+        // In the order of the index, each page is read and written once.
         Row[] rows = [.. changes.Rows];
         Array.Sort(rows, static (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
         lock (_lock)

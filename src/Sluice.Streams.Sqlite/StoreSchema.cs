@@ -9,24 +9,27 @@ namespace Sluice.Streams.Sqlite;
 /// <summary>The tables of <c>state.db</c>. SQLite doesn't notice a changed byte in a row, so each row has a checksum.</summary>
 internal static class StoreSchema
 {
-    public const string SelectEntries = "SELECT key, time, tag, timestamp, value, checksum FROM entries";
+    public const string SelectEntries = "SELECT key, time, tag, timestamp, value, checksum, rowid FROM entries";
 
     private const string TimeIndex = "CREATE INDEX entries_by_time ON entries (time, tag, key)";
 
+    // New rows are appended, and only the small index is in the order of keys. WITHOUT ROWID would rewrite pages for each random key.
     private static readonly string[] Tables =
     [
         "CREATE TABLE checkpoint (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL, checksum INT NOT NULL) STRICT",
-        "CREATE TABLE entries (key BLOB, time INT, tag INT, timestamp INT NOT NULL, checksum INT NOT NULL, value BLOB NOT NULL, "
-            + "PRIMARY KEY (key, time, tag)) STRICT, WITHOUT ROWID",
+        "CREATE TABLE entries (key BLOB NOT NULL, time INT NOT NULL, tag INT NOT NULL, timestamp INT NOT NULL, checksum INT NOT NULL, "
+            + "value BLOB NOT NULL) STRICT",
+        "CREATE UNIQUE INDEX entries_by_key ON entries (key, time, tag)",
     ];
 
     /// <summary>Creates the tables of a new database, or verifies all of an old one.</summary>
     /// <remarks>Verifying rows only when they are read would miss a corrupt key: its entry would just not be found.</remarks>
     public static Checkpoint Open(Database database, StoreDescription store)
     {
-        // A power cut may undo the last saves, which the changelog brings back. Large pages keep values of 2 KB in the tree.
+        // A power cut may undo the last saves, which the changelog brings back. A WAL of 32 MiB spares most fsyncs.
         database.Execute("PRAGMA locking_mode = EXCLUSIVE; PRAGMA page_size = 8192; PRAGMA journal_mode = WAL; "
-            + "PRAGMA synchronous = NORMAL; PRAGMA temp_store = MEMORY; PRAGMA journal_size_limit = 67108864");
+            + "PRAGMA synchronous = NORMAL; PRAGMA temp_store = MEMORY; PRAGMA wal_autocheckpoint = 4096; "
+            + "PRAGMA journal_size_limit = 67108864");
         bool hasIndex = store.IsTimeOrdered || store.RetentionMs is not null;
         string[] expected = hasIndex ? [.. Tables, TimeIndex] : Tables;
         List<string> found = database.ReadTexts("SELECT sql FROM sqlite_schema ORDER BY name");
@@ -36,7 +39,8 @@ internal static class StoreSchema
         string verdict = database.ReadTexts("PRAGMA quick_check(1)")[0];
         if (verdict != "ok") throw new InvalidDataException($"SQLite reports: {verdict.ReplaceLineEndings(" ")}.");
         ulong ids = VerifyEntries(database);
-        if (hasIndex && ids != SumIndex(database)) throw new InvalidDataException("The index by time differs from the entries.");
+        VerifyIndex(database, "key", ids);
+        if (hasIndex) VerifyIndex(database, "time", ids);
 
         Checkpoint? checkpoint = ReadCheckpoint(database, store);
         if (checkpoint is null && ids != 0) throw new InvalidDataException("The entries have no checkpoint.");
@@ -79,17 +83,25 @@ internal static class StoreSchema
         {
             ReadOnlySpan<byte> key = sqlite3_column_blob(row, 0);
             Cell cell = ReadCell(row, key, out _);
-            sum += HashId(key, cell.Time, cell.Tag);
+            sum += HashId(key, cell.Time, cell.Tag) ^ (ulong)sqlite3_column_int64(row, 6);
         }
         return sum;
     }
 
-    private static ulong SumIndex(Database database)
+    private static void VerifyIndex(Database database, string column, ulong expected)
     {
         ulong sum = 0;
-        sqlite3_stmt row = database.Prepare("SELECT key, time, tag FROM entries INDEXED BY entries_by_time ORDER BY time");
-        while (database.Step(row)) sum += HashId(sqlite3_column_blob(row, 0), sqlite3_column_int64(row, 1), sqlite3_column_int64(row, 2));
-        return sum;
+        sqlite3_stmt row = database.Prepare(
+            "SELECT key, time, tag, rowid, typeof(key) = 'blob' AND typeof(time) = 'integer' AND typeof(tag) = 'integer' "
+                + $"FROM entries INDEXED BY entries_by_{column} ORDER BY {column}");
+        while (database.Step(row))
+        {
+            // One bit turns a blob into a text with the same bytes, which no search finds. SQLite checks types only in tables.
+            if (sqlite3_column_int64(row, 4) == 0) throw new InvalidDataException($"The index by {column} has a wrong type.");
+            ulong id = HashId(sqlite3_column_blob(row, 0), sqlite3_column_int64(row, 1), sqlite3_column_int64(row, 2));
+            sum += id ^ (ulong)sqlite3_column_int64(row, 3);
+        }
+        if (sum != expected) throw new InvalidDataException($"The index by {column} differs from the entries.");
     }
 
     private static ulong HashId(ReadOnlySpan<byte> key, long time, long tag)
