@@ -261,6 +261,13 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Returns true if <see cref="TryFlushAll"/> reaches the files of a folder.</summary>
     internal bool Holds(IReadOnlyList<DiskEntry> files) => _lock is IVolume volume && volume.Holds(files);
 
+    /// <summary>
+    /// For tools that read the folder of a partition without a node: returns true if a power cut may have left some of its records only in
+    /// the journal of the log directory. Throws <see cref="DiskException"/>.
+    /// </summary>
+    public static bool MayNeedJournal(IDisk disk, string path, string folder) =>
+        JournalTicket.List(disk, folder).Any() && JournalFile.List(disk, path).Length > 0 && !new BootFile(disk, path).IsCurrent();
+
     /// <summary>Lets the logs share their flushes. Nothing is written before a log is appended to.</summary>
     internal FlushJournal StartJournal() => Journal = new FlushJournal(this, _plainDisk);
 

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Disks.Reopening;
@@ -49,6 +50,18 @@ public sealed class JournalTests : IDisposable
         Assert.Equal("a", Read(withoutReplay));
         Assert.Equal("abc", Start(CutPower()));
         Assert.Equal("abc", Start(Disk.CrashImage(CrashPolicies.ZeroContents)));
+    }
+
+    [Fact]
+    public void Tools_learn_that_a_folder_may_lack_records_only_between_a_power_cut_and_the_next_start()
+    {
+        new BootFile(Disk, _fixture.Root).Write();
+        Assert.False(LogDirectory.MayNeedJournal(Disk, _fixture.Root, _fixture.Path));
+
+        MemoryDisk disk = CutPower();
+        Assert.True(LogDirectory.MayNeedJournal(disk, _fixture.Root, _fixture.Path));
+        Start(disk);
+        Assert.False(LogDirectory.MayNeedJournal(disk, _fixture.Root, _fixture.Path));
     }
 
     [Fact]

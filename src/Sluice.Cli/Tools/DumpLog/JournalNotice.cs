@@ -1,6 +1,5 @@
-using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
-using Sluice.Storage.Journal;
+using Sluice.Storage.Logs;
 
 namespace Sluice.Cli.Tools.DumpLog;
 
@@ -15,8 +14,7 @@ internal static class JournalNotice
         IDisk disk = OperatingSystem.IsLinux() ? new LinuxDisk() : new PortableDisk();
         try
         {
-            bool needsJournal = JournalTicket.List(disk, folder).Any() && JournalFile.List(disk, directory).Length > 0;
-            if (!needsJournal || new BootFile(disk, directory).IsCurrent()) return null;
+            if (!LogDirectory.MayNeedJournal(disk, directory, folder)) return null;
             return $"If the machine has lost power, the newest records of {folder} may be only in the journal of {directory}. "
                 + "Start the node once to write them to their segment.";
         }
