@@ -15,6 +15,7 @@ internal sealed class Input(KafkaClient client)
     public const int Partitions = 4;
 
     private const int KeysPerPartition = 2500;
+    private const int KeyBytes = 14;
     private const int RightDelayMs = 100;
 
     private readonly long _startMs = DateTimeOffset.UtcNow.AddHours(-6).ToUnixTimeMilliseconds() / Job.WindowMs * Job.WindowMs;
@@ -56,7 +57,11 @@ internal sealed class Input(KafkaClient client)
     {
         Dictionary<(string Key, long Start), long> counts = [];
         long results = await client.ReadAllAsync<byte[], byte[]>(job.Output, (key, value) =>
-            counts[(Encoding.UTF8.GetString(key.AsSpan(..^8)), Read(key.AsSpan(^8..)))] = Read(value));
+        {
+            // Streamiz has more bytes after the window's start.
+            (string, long) window = (Encoding.UTF8.GetString(key, 0, KeyBytes), BinaryPrimitives.ReadInt64BigEndian(key.AsSpan(KeyBytes)));
+            counts[window] = isBigEndian ? BinaryPrimitives.ReadInt64BigEndian(value) : BinaryPrimitives.ReadInt64LittleEndian(value);
+        });
         foreach ((TopicPartition partition, long end) in committed)
         {
             for (int offset = 0; offset < end; offset++)
@@ -66,9 +71,6 @@ internal sealed class Input(KafkaClient client)
             }
         }
         return (results, counts.Values.Count(difference => difference != 0));
-
-        long Read(ReadOnlySpan<byte> bytes) =>
-            isBigEndian ? BinaryPrimitives.ReadInt64BigEndian(bytes) : BinaryPrimitives.ReadInt64LittleEndian(bytes);
     }
 
     /// <summary>Returns the number of results, and of pairs that are missing, repeated or made up.</summary>
