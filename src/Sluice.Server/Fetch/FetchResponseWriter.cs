@@ -61,7 +61,10 @@ internal static class FetchResponseWriter
     {
         ProcessorLoop loop = fetch.Context.Loop;
         if (target.Records is { } records) loop.Counters.Racks.Add(fetch.Parameters.Kind, fetch.Parameters.Distance, records.Length);
-        if (target.NearerReplica >= 0) fetch.Context.Connection.Place.OnRedirected(loop.Lane.Now);
+        if (target.NearerReplica < 0) return;
+        ClientPlace place = fetch.Context.Connection.Place;
+        place.OnRedirected(loop.Lane.Now);
+        if (fetch.Parameters.IsBrokerUnfit && target.LeaderInstead is not null) place.OnSentBack(loop.Lane.Now);
     }
 
     private static int CountTopics(ReadOnlySpan<FetchPartition> targets)

@@ -27,7 +27,7 @@ internal static class ReadReplicas
         return placed with
         {
             MayRedirect = true,
-            IsBrokerUnfit = !IsInService(view, view.NodeId),
+            IsBrokerUnfit = !IsInService(view, view.NodeId) && !context.Connection.Place.MayStay(context.Loop.Lane.Now),
             Nearer = looksForNearer ? FindNearer(view, rack, context.Listener.Name) : null,
         };
     }

@@ -14,9 +14,12 @@ internal sealed class ClientPlace(IPAddress address)
     public const int PauseFetches = 10;
     public const int PauseMs = 1_000;
 
+    private const int StayMs = 60_000;
+
     private volatile Lookup? _last;
     private int _pausedFetches;
     private Instant? _pausedUntil;
+    private Instant? _staysUntil;
 
     /// <summary>Returns the rack, or null. It searches the ranges only when they have changed. For any lane.</summary>
     public string? FindRack(ClientRacks ranges)
@@ -27,6 +30,15 @@ internal sealed class ClientPlace(IPAddress address)
     }
 
     public void OnRedirected(Instant now) => (_pausedFetches, _pausedUntil) = (PauseFetches, now.PlusMs(PauseMs));
+
+    /// <summary>A sick, drained or stopping broker has sent the client back to a leader.</summary>
+    public void OnSentBack(Instant now) => _staysUntil = now.PlusMs(StayMs);
+
+    /// <summary>
+    /// True for a while after that. A leader that is Apache Kafka or an earlier release names any in-sync follower again at once, and the
+    /// client would go to and fro without ever getting a record.
+    /// </summary>
+    public bool MayStay(Instant now) => now < _staysUntil;
 
     /// <summary>Counts a fetch, and returns true if it must be served here.</summary>
     public bool TakePausedFetch(Instant now)

@@ -76,6 +76,22 @@ public sealed class NearbyReadTests
     }
 
     [Fact]
+    public void A_drained_follower_serves_a_consumer_that_an_older_leader_sends_to_it_again()
+    {
+        Start(RackAware, ("min.insync.replicas", "3"));
+        Assert.Equal(ErrorCode.None, _leader.Connect().AlterBrokers((DemotedBrokers.DrainedSetting, $"{_near.Id}")));
+        Pass(1_000);
+        SteppedClient consumer = _near.Connect();
+        Assert.Equal(_leader.Id, Fetch(consumer, RackOf(_near)).PreferredReadReplica);
+
+        Pass(10_000);
+        Assert.Single(Batches.Read(Fetch(consumer, RackOf(_near)).Records));
+
+        Pass(60_000);
+        Assert.Equal(_leader.Id, Fetch(consumer, RackOf(_near)).PreferredReadReplica);
+    }
+
+    [Fact]
     public void A_broker_that_the_leader_finds_sick_gets_no_consumers()
     {
         Start(RackAware);
