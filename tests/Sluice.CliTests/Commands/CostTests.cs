@@ -103,6 +103,7 @@ public sealed class CostTests
         Assert.Equal((Verdict.Warning, kind), (finding.Verdict, finding.Kind));
         Assert.StartsWith(start, finding.Message, StringComparison.Ordinal);
         Assert.Contains(remedy, finding.Remedy, StringComparison.Ordinal);
+        Assert.Contains("list prices of AWS", finding.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -30,7 +30,11 @@ internal static class CostFindings
         string[] large = [.. from saving in inDollars where saving.Monthly >= LeastDollars select saving.Kind];
         Saving? dearest = new Savings(counted, prices).Find(trustsRates).FirstOrDefault(saving => large.Contains(saving.Kind));
         if (dearest is not null && dearest.Monthly >= total.AtLeast * LeastShare)
+        {
+            // Racks need not be zones of a cloud, and traffic between them may be free.
+            if (prices == new Prices()) caveats.Add("These are list prices of AWS; set yours with --price or SLUICE_PRICES.");
             return [Finding.Warning(Check, Join(dearest.Describe(prices)), dearest.Remedy) with { Kind = dearest.Kind }];
+        }
         if (counted.CountZones() < 2) return [];
         string assurance = total.IsComplete ? "No expensive mistake was found." : "What is known shows no expensive mistake.";
         return [Finding.Ok(Check, Join(assurance))];
