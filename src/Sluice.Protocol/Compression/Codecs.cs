@@ -22,10 +22,14 @@ public static class Codecs
 
     /// <summary>
     /// Decompresses what a broker has accepted. In LZ4, empty blocks and matches without a distance are not refused, because other brokers
-    /// store them and liblz4 reads them.
+    /// store them and liblz4 reads them. In Zstandard, oversized blocks are not refused, because earlier releases have stored them.
     /// </summary>
-    public static CodecStatus DecompressAccepted(CompressionType codec, ReadOnlySpan<byte> source, BoundedBuffer into) =>
-        codec == CompressionType.Lz4 ? Lz4Codec.Decompress(source, into, isStrict: false) : Decompress(codec, source, into);
+    public static CodecStatus DecompressAccepted(CompressionType codec, ReadOnlySpan<byte> source, BoundedBuffer into) => codec switch
+    {
+        CompressionType.Lz4 => Lz4Codec.Decompress(source, into, isStrict: false),
+        CompressionType.Zstd => ZstdCodec.Decompress(source, into, LinkedZstd.IsLinked, isStrict: false),
+        _ => Decompress(codec, source, into),
+    };
 
     /// <summary>
     /// Returns false for data that decompresses without an error, but stops Java consumers. Only new batches are checked: those that are

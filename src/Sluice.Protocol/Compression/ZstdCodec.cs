@@ -26,15 +26,18 @@ internal static unsafe class ZstdCodec
     /// <summary>The smallest block that contains anything: a header of three bytes and a byte that is repeated.</summary>
     private const int MinCompressedBlockSize = 4;
 
-    /// <summary>If <paramref name="usesLinked"/>, <see cref="LinkedZstd"/> decompresses the frames that fit into their window.</summary>
-    public static CodecStatus Decompress(ReadOnlySpan<byte> source, BoundedBuffer into, bool usesLinked)
+    /// <summary>
+    /// If <paramref name="usesLinked"/>, <see cref="LinkedZstd"/> decompresses the frames that fit into their window. Unless
+    /// <paramref name="isStrict"/>, the blocks of such frames may exceed the format's limit.
+    /// </summary>
+    public static CodecStatus Decompress(ReadOnlySpan<byte> source, BoundedBuffer into, bool usesLinked, bool isStrict = true)
     {
         Decompressor? streaming = null;
         try
         {
             while (!source.IsEmpty)
             {
-                CodecStatus status = DecompressFrame(ref source, into, usesLinked, ref streaming);
+                CodecStatus status = DecompressFrame(ref source, into, usesLinked, isStrict, ref streaming);
                 if (status != CodecStatus.Ok) return status;
             }
             return CodecStatus.Ok;
@@ -67,7 +70,7 @@ internal static unsafe class ZstdCodec
     }
 
     private static CodecStatus DecompressFrame(
-        ref ReadOnlySpan<byte> source, BoundedBuffer into, bool usesLinked, ref Decompressor? streaming)
+        ref ReadOnlySpan<byte> source, BoundedBuffer into, bool usesLinked, bool isStrict, ref Decompressor? streaming)
     {
         fixed (byte* start = source)
         {
@@ -84,6 +87,7 @@ internal static unsafe class ZstdCodec
             ulong bound = header.frameContentSize is UnknownSize ? Methods.ZSTD_decompressBound(start, size) : header.frameContentSize;
             ulong needed = Math.Min(bound, size / MinCompressedBlockSize * MaxBlockSize);
             int most = (int)Math.Min(needed, (ulong)(into.Limit - into.Length));
+            uint maxBlockSize = isStrict ? header.blockSizeMax : uint.MaxValue;
 
             // The blocks may be empty, and the content size may be false. So the room grows only while the records need more.
             for (int room = Math.Min(FirstRoom, most); ; room = (int)Math.Min(4L * room, most))
@@ -91,7 +95,7 @@ internal static unsafe class ZstdCodec
                 into.TryReserve(room);
                 OperationStatus status = (ulong)room > header.windowSize
                     ? DecompressThroughWindow(ref streaming, frame, into.Free[..room], out int written)
-                    : DecompressAtOnce(start, size, header.blockSizeMax, into.Free[..room], usesLinked, out written);
+                    : DecompressAtOnce(start, size, maxBlockSize, into.Free[..room], usesLinked, out written);
                 if (status == OperationStatus.Done)
                 {
                     into.Advance(written);

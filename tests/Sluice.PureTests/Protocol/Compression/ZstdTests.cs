@@ -48,6 +48,17 @@ public class ZstdTests
     }
 
     [Fact]
+    public void An_oversized_block_that_an_earlier_release_has_stored_stays_readable()
+    {
+        const int size = (128 << 10) + 1, repeatedByte = 1;
+        byte[] frame = [.. Header, 0x58, .. BitConverter.GetBytes((size << 3) | (repeatedByte << 1))[..3], .. "x"u8, .. LastBlock];
+        using var into = new BoundedBuffer(1 << 20);
+
+        Assert.Equal(CodecStatus.Ok, Codecs.DecompressAccepted(CompressionType.Zstd, frame, into));
+        Assert.False(into.Written[..size].ContainsAnyExcept((byte)'x'));
+    }
+
+    [Fact]
     public void A_wrong_checksum_is_refused()
     {
         byte[] checksum = BitConverter.GetBytes((uint)XxHash64.HashToUInt64("abc"u8));
