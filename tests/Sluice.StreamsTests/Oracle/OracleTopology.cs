@@ -21,6 +21,9 @@ internal static class OracleTopology
         outer.To("outer");
         outer.Where(value => !IsEven(value)).GroupByKey().Window(TimeWindows.Tumbling(Ms(input.Size), Ms(input.Grace)))
             .Count("after-join").Where(count => count % 2 == 1).To("after-join");
+        right.LeftJoin("self", right, within, Ms(input.Grace)).Select(Show).To("self");
+        right.Join("once", left, within, Ms(input.Grace)).Select(Show)
+            .OuterJoin("twice", left, within, Ms(input.Grace)).Select(Show).To("twice");
         left.Join(first).Select(Show).To("lookup");
         left.LeftJoin(first).Select(Show).To("left-lookup");
         left.Join(global, Group).Select(Show).To("global-lookup");
@@ -68,6 +71,9 @@ internal static class OracleTopology
         first.Join(second).Select(Show).To("table-inner");
         first.LeftJoin(second).Select(Show).To("table-left");
         first.OuterJoin(second).Select(Show).To("table-outer");
+        first.Join(second).Select(Show).Join(second).Select(Show).To("table-twice");
+        first.LeftJoin(second).Select(Show).OuterJoin(second).Select(Show).To("table-twice-outer");
+        first.Join(mapped).Select(Show).To("table-self");
         var groups = first.GroupBy("groups", Group);
         groups.Count("table-count").To("table-count");
         groups.Reduce("table-reduce", Pair, Subtract).To("table-reduce");

@@ -104,6 +104,9 @@ public final class StreamsOracle {
         outer.to("outer");
         outer.filter((key, value) -> !isEven(value)).groupByKey().windowedBy(TimeWindows.ofSizeAndGrace(times[0], times[2]))
             .count(store("after-join", Duration.ZERO)).filter((window, count) -> count % 2 == 1).toStream().to("after-join");
+        right.leftJoin(right, StreamsOracle::pair, within, StreamJoined.as("self")).to("self");
+        right.join(left, StreamsOracle::pair, within, StreamJoined.as("once"))
+            .outerJoin(left, StreamsOracle::pair, within, StreamJoined.as("twice")).to("twice");
         left.join(first, StreamsOracle::pair).to("lookup");
         left.leftJoin(first, StreamsOracle::pair).to("left-lookup");
         left.join(global, (key, value) -> group(value), StreamsOracle::pair).to("global-lookup");
@@ -159,6 +162,9 @@ public final class StreamsOracle {
         first.join(second, StreamsOracle::pair).toStream().to("table-inner");
         first.leftJoin(second, StreamsOracle::pair).toStream().to("table-left");
         first.outerJoin(second, StreamsOracle::pair).toStream().to("table-outer");
+        first.join(second, StreamsOracle::pair).join(second, StreamsOracle::pair).toStream().to("table-twice");
+        first.leftJoin(second, StreamsOracle::pair).outerJoin(second, StreamsOracle::pair).toStream().to("table-twice-outer");
+        first.join(mapped, StreamsOracle::pair).toStream().to("table-self");
         KGroupedTable<String, String> groups = first.groupBy((key, value) -> KeyValue.pair(group(value), value), Grouped.as("groups"));
         groups.count(Materialized.as("table-count")).toStream().to("table-count");
         groups.reduce(StreamsOracle::pair, (sum, value) -> sum + "-" + value, Materialized.as("table-reduce"))
