@@ -30,8 +30,8 @@ public sealed class WindowedTable<TKey, TValue> : KTable<Windowed<TKey>, TValue>
     private Outlet<Windowed<TKey>, TValue>.Receiver HoldUntilClosed(TaskContext task, Outlet<Windowed<TKey>, TValue> outlet)
     {
         Store<TKey, TValue> pending = task.State.Get(PendingStore, _keys, Flow.Values);
-        Mark streamTime = task.Marks.Get(Name);
-        task.EventTimeWork.Add(new DueEntries<TKey>(pending.Raw, _keys, () => _windows.ClosedUpTo(streamTime.Value), (key, cell) =>
+        Mark closedUpTo = task.Marks.Get(Name);
+        task.EventTimeWork.Add(new DueEntries<TKey>(pending.Raw, _keys, () => closedUpTo.Value, (key, cell) =>
         {
             TValue result = pending.Raw.Deserialize(Flow.Values, MessageComponentType.Value, cell.Value);
             outlet.Send(new(new(_windows.At(key, cell.Time, cell.Tag)), new(result), cell.Timestamp, Headers.Empty));

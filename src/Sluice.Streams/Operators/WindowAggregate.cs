@@ -8,7 +8,9 @@ internal abstract class WindowAggregate<TKey, TValue, TSum>(
     TaskContext task, Store<TKey, TSum> store, Outlet<Windowed<TKey>, TSum> outlet, TimeWindows windows, Fold<TValue, TSum> fold)
 {
     private readonly string _name = store.Raw.Committed.Description.Name;
-    private readonly Mark _streamTime = task.Marks.Get(store.Raw.Committed.Description.Name);
+
+    // Not the stream time, with which a longer grace in the next version would open closed windows again.
+    private readonly Mark _closedUpTo = task.Marks.Get(store.Raw.Committed.Description.Name);
 
     protected Store<TKey, TSum> Store => store;
 
@@ -23,8 +25,8 @@ internal abstract class WindowAggregate<TKey, TValue, TSum>(
         if (!task.Admit(_name, item.Time, item.Key.Exists, item.Value.Exists || takesTombstone)) return;
 
         // If a tool has reset the offsets, only the store still knows which windows have expired.
-        long streamTime = _streamTime.Raise(Math.Max(item.Time, store.MaxTime));
-        if (!Add(item, windows.ClosedUpTo(streamTime))) task.Drop(DropReason.Late, _name, item.Time);
+        long closedUpTo = _closedUpTo.Raise(windows.ClosedUpTo(Math.Max(item.Time, store.MaxTime)));
+        if (!Add(item, closedUpTo)) task.Drop(DropReason.Late, _name, item.Time);
     }
 
     public Maybe<TSum> Find(Windowed<TKey> window, out long timestamp)
