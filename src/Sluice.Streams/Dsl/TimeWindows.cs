@@ -31,6 +31,14 @@ public sealed class TimeWindows
 
     internal StoreKind StoreKind => Kind == WindowKind.Session ? StoreKind.Session : StoreKind.Window;
 
+    /// <summary>What gives stored windows their meaning. A session is stored with both bounds, so the gap is no part of that.</summary>
+    internal string Layout => Kind switch
+    {
+        WindowKind.Hopping => $"windows of {SizeMs} ms that advance by {AdvanceMs} ms",
+        WindowKind.Sliding => $"sliding windows of {SizeMs} ms",
+        _ => "sessions",
+    };
+
     /// <summary>A new sliding window begins as a copy of one that can be a whole size older.</summary>
     private long LeastRetentionMs => (Kind == WindowKind.Sliding ? 2 * SizeMs : SizeMs) + GraceMs;
 

@@ -25,6 +25,7 @@ internal sealed class StreamJoin<TKey, TLeft, TRight>
         _left = new(IsLeft: true, task.State.Get(rule.LeftStore, _keys, left.Values), left.Values);
         _right = new(IsLeft: false, task.State.Get(rule.RightStore, _keys, right.Values), right.Values);
         _streamTime = task.Marks.Get(rule.LeftStore);
+        task.Marks.RequireLayout($"join {rule.Name}", $"the kind {rule.Kind}");
         if (rule.Kind != JoinKind.Inner) task.EventTimeWork.Add(_unmatched = new UnmatchedRecords(task, rule, SendAlone));
 
         Func<Maybe<TLeft>, Maybe<TRight>, Maybe<Joined<TLeft, TRight>>> fromLeft = JoinSteps.Pair;

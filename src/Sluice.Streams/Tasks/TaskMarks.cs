@@ -6,21 +6,21 @@ namespace Sluice.Streams.Tasks;
 
 /// <summary>Keeps the marks of a task in the metadata of its offsets, so that they commit with everything else.</summary>
 /// <remarks>
-/// The format is Java's, big-endian and in Base64: the byte 2, the partition's time (int64), the number of marks (int32), and for each the
-/// length of its name (int32), the name, and the value (int64). Names are hashed, because brokers take only 4,096 characters by default.
+/// The format is big-endian and in Base64. It begins as Java's does: the byte 2, the partition's time (int64), and 0 (int32) for no
+/// entries. Each mark follows with a hash of its name (int32) and its value (int64), because brokers take only 4,096 characters by default.
 /// </remarks>
 internal sealed class TaskMarks
 {
-    /// <summary>Each store causes at most two marks. Those of 80 stores take 3,908 characters.</summary>
+    /// <summary>Each store causes at most three marks. Those of 80 stores take 3,892 characters.</summary>
     public const int MaxStores = 80;
 
     private const byte Version = 2;
     private const int HeaderBytes = 1 + sizeof(long) + sizeof(int);
-    private const int NameBytes = 6;
-    private const int MarkBytes = sizeof(int) + NameBytes + sizeof(long);
-    private const string SequenceName = "number";
+    private const int MarkBytes = sizeof(int) + sizeof(long);
+    private const int SequenceId = 0;
 
-    private readonly Dictionary<string, Mark> _marks = new() { [SequenceName] = new() };
+    private readonly Dictionary<int, Mark> _marks = new() { [SequenceId] = new() };
+    private readonly Dictionary<int, (string Step, string Layout)> _layouts = [];
     private Mark[] _all = [];
 
     /// <summary>Returns the value of a mark in an offset's metadata, or -1.</summary>
@@ -34,11 +34,19 @@ internal sealed class TaskMarks
 
     public Mark Get(string name)
     {
-        string hash = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..NameBytes];
+        int hash = Hash(name);
         if (_marks.TryGetValue(hash, out Mark? mark)) return mark;
         _marks[hash] = mark = new Mark();
         _all = [.. _all, mark];
         return mark;
+    }
+
+    /// <summary>Makes <see cref="Read"/> refuse state that a step with this name has written in another layout.</summary>
+    /// <param name="step">Both texts are stored as hashes, so their wording must never change.</param>
+    public void RequireLayout(string step, string layout)
+    {
+        _marks[Hash(step)] = new Mark { Value = Hash(layout) };
+        _layouts[Hash(step)] = (step, layout);
     }
 
     public void Save()
@@ -53,17 +61,16 @@ internal sealed class TaskMarks
 
     public string Write(long partitionTime)
     {
-        _marks[SequenceName].Value++;
+        _marks[SequenceId].Value++;
         Span<byte> bytes = stackalloc byte[HeaderBytes + (_marks.Count * MarkBytes)];
         bytes[0] = Version;
         BinaryPrimitives.WriteInt64BigEndian(bytes[1..], partitionTime);
-        BinaryPrimitives.WriteInt32BigEndian(bytes[(1 + sizeof(long))..], _marks.Count);
+        BinaryPrimitives.WriteInt32BigEndian(bytes[(1 + sizeof(long))..], 0);
         Span<byte> rest = bytes[HeaderBytes..];
-        foreach ((string name, Mark mark) in _marks)
+        foreach ((int id, Mark mark) in _marks)
         {
-            BinaryPrimitives.WriteInt32BigEndian(rest, NameBytes);
-            Encoding.ASCII.GetBytes(name, rest[sizeof(int)..]);
-            BinaryPrimitives.WriteInt64BigEndian(rest[(sizeof(int) + NameBytes)..], mark.Value);
+            BinaryPrimitives.WriteInt32BigEndian(rest, id);
+            BinaryPrimitives.WriteInt64BigEndian(rest[sizeof(int)..], mark.Value);
             rest = rest[MarkBytes..];
         }
         return Convert.ToBase64String(bytes);
@@ -74,21 +81,30 @@ internal sealed class TaskMarks
     {
         byte[] bytes = new byte[metadata?.Length ?? 0];
         if (!Convert.TryFromBase64String(metadata ?? "", bytes, out int length) || length <= sizeof(long) || bytes[0] != Version) return -1;
-        Dictionary<string, long> found = [];
+        Dictionary<int, long> found = [];
         for (int at = HeaderBytes; at + MarkBytes <= length; at += MarkBytes)
         {
             ReadOnlySpan<byte> entry = bytes.AsSpan(at, MarkBytes);
-            if (BinaryPrimitives.ReadInt32BigEndian(entry) != NameBytes) break;
-            string name = Encoding.ASCII.GetString(entry.Slice(sizeof(int), NameBytes));
-            found[name] = BinaryPrimitives.ReadInt64BigEndian(entry[^sizeof(long)..]);
+            found[BinaryPrimitives.ReadInt32BigEndian(entry)] = BinaryPrimitives.ReadInt64BigEndian(entry[^sizeof(long)..]);
         }
 
         // After a change of the topology, inputs can come from different tasks, or have an old commit. The newest one counts.
-        bool isNewest = found.GetValueOrDefault(SequenceName, -1) > _marks[SequenceName].Value;
-        foreach ((string name, long value) in found)
+        bool isNewest = found.GetValueOrDefault(SequenceId, -1) > _marks[SequenceId].Value;
+        foreach ((int id, long value) in found)
         {
-            if (_marks.TryGetValue(name, out Mark? mark) && (isNewest || mark.Value < 0)) mark.Value = value;
+            if (!_marks.TryGetValue(id, out Mark? mark)) continue;
+            if (value != mark.Value && _layouts.TryGetValue(id, out var required)) throw LayoutChanged(required.Step, required.Layout);
+            if (isNewest || mark.Value < 0) mark.Value = value;
         }
         return BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(1));
     }
+
+    private static int Hash(string text) => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private static StreamsFailedException LayoutChanged(string step, string layout) => new(new Error(
+        ErrorCode.InvalidConfig,
+        "SLU5360",
+        $"The {step} now has {layout}, unlike the version of the application that has written its state. Its results would be wrong. "
+        + "Undo the change, or give it a new name, with which it begins empty.",
+        IsFatal: true));
 }

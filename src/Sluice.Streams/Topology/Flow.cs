@@ -30,11 +30,15 @@ internal sealed record Flow<TKey, TValue>(
     public Step<TNewKey, TResult> ThenWithStore<TNewKey, TResult, TState>(
         StoreDescription store,
         ISerde<TState> states,
-        Func<TaskContext, Store<TKey, TState>, Outlet<TNewKey, TResult>, Outlet<TKey, TValue>.Receiver> create)
+        Func<TaskContext, Store<TKey, TState>, Outlet<TNewKey, TResult>, Outlet<TKey, TValue>.Receiver> create,
+        string layout = "no windows")
     {
         ISerde<TKey> keys = Keys;
-        Step<TNewKey, TResult> step = ByKey(store.Name).Step
-            .Then<TNewKey, TResult>((task, outlet) => create(task, task.State.Get(store.Name, keys, states), outlet));
+        Step<TNewKey, TResult> step = ByKey(store.Name).Step.Then<TNewKey, TResult>((task, outlet) =>
+        {
+            task.Marks.RequireLayout($"step {store.Name}", layout);
+            return create(task, task.State.Get(store.Name, keys, states), outlet);
+        });
         Graph.AddStore(step, store);
         Graph.StoreSerdes[store.Name] = (keys, states);
         return step;

@@ -56,7 +56,7 @@ public sealed class TopologyTests
     public void The_marks_of_the_largest_task_fit_into_the_metadata_of_an_offset()
     {
         var marks = new TaskMarks();
-        for (int index = 0; index <= 2 * TaskMarks.MaxStores; index++) marks.Get($"mark-{index}").Value = index;
+        for (int index = 0; index <= 3 * TaskMarks.MaxStores; index++) marks.Get($"mark-{index}").Value = index;
         string metadata = marks.Write(partitionTime: 9);
         Assert.InRange(metadata.Length, 1, 4096);
         Assert.Equal((9, 77), (new TaskMarks().Read(metadata), TaskMarks.Find(metadata, "mark-77")));
