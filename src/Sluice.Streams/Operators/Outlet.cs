@@ -13,6 +13,9 @@ internal sealed class Outlet<TKey, TValue>
     /// <summary>Set for each table, and for no stream.</summary>
     public Lookup? Find { get; set; }
 
+    /// <inheritdoc cref="Topologies.Step.ReachesHandler"/>
+    public bool ReachesHandler { get; init; }
+
     /// <summary>If true, a table must read a key's old value before it changes it.</summary>
     public bool NeedsOldValues { get; private set; }
 

@@ -26,7 +26,8 @@ internal sealed class StreamJoin<TKey, TLeft, TRight>
         _right = new(IsLeft: false, task.State.Get(rule.RightStore, _keys, right.Values), right.Values);
         _streamTime = task.Marks.Get(rule.LeftStore);
         task.Marks.RequireLayout($"join {rule.Name}", $"the kind {rule.Kind}");
-        if (rule.Kind != JoinKind.Inner) task.EventTimeWork.Add(_unmatched = new UnmatchedRecords(task, rule, SendAlone));
+        if (rule.Kind != JoinKind.Inner)
+            task.EventTimeWork.Add(_unmatched = new UnmatchedRecords(task, rule, outlet.ReachesHandler, SendAlone));
 
         Func<Maybe<TLeft>, Maybe<TRight>, Maybe<Joined<TLeft, TRight>>> fromLeft = JoinSteps.Pair;
         Func<Maybe<TRight>, Maybe<TLeft>, Maybe<Joined<TLeft, TRight>>> fromRight = (own, partner) => JoinSteps.Pair(partner, own);

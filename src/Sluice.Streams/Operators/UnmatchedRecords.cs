@@ -9,7 +9,7 @@ namespace Sluice.Streams.Operators;
 /// Records are released in rounds, at the same stream times as in Kafka Streams. That matters for the results: until its round, a record
 /// whose window has closed can still be withdrawn by a late partner.
 /// </remarks>
-internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, UnmatchedRecords.Sender send) : IDueWork
+internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, bool reachesHandler, UnmatchedRecords.Sender send) : IDueWork
 {
     private const byte Right = 0;
     private const byte Left = 1;
@@ -54,7 +54,9 @@ internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, Unmatche
         if (_awaited.Value >= 0 && _awaited.Value > rule.ClosedUpTo(isLeft, streamTime)) return;
         _lastRound.Value = streamTime;
         _awaited.Value = (rule.Kind == JoinKind.Outer ? FindTimeAfterBothSides() : null) ?? FindLastTime();
-        task.RunAhead(this);
+
+        // Handlers run later, when a failure could no longer be traced to its inner unit.
+        if (!reachesHandler) task.RunAhead(this);
     }
 
     public bool FindDue()

@@ -42,7 +42,8 @@ internal sealed class TaskContext(TaskState state, ITaskOutput output, IServiceP
 
     public Outlet<TKey, TValue> OutletOf<TKey, TValue>(Step<TKey, TValue> step)
     {
-        if (!_outlets.TryGetValue(step, out object? outlet)) _outlets[step] = outlet = new Outlet<TKey, TValue>();
+        if (!_outlets.TryGetValue(step, out object? outlet))
+            _outlets[step] = outlet = new Outlet<TKey, TValue> { ReachesHandler = step.ReachesHandler };
         return (Outlet<TKey, TValue>)outlet;
     }
 
@@ -62,8 +63,6 @@ internal sealed class TaskContext(TaskState state, ITaskOutput output, IServiceP
     /// <summary>Does due work in the middle of the current unit, so that results keep the order of time. The rest comes after it.</summary>
     public void RunAhead(IDueWork work)
     {
-        // Handlers run later, when a failure could no longer be traced to its inner unit.
-        if (Handlers.Count > 0) return;
         IDueWork? outer = Ahead;
         for (int count = 0; count < MaxUnitsAhead && work.FindDue(); count++)
         {

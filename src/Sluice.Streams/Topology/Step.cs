@@ -14,6 +14,18 @@ internal abstract class Step(StepGraph graph, IReadOnlySet<string> sources)
 
     public List<StoreDescription> Stores { get; } = [];
 
+    public Step[] Parents { get; init; } = [];
+
+    /// <summary>True if its results can reach a handler that is awaited, without passing a topic.</summary>
+    public bool ReachesHandler { get; private set; }
+
+    public void NoteHandler()
+    {
+        if (ReachesHandler) return;
+        ReachesHandler = true;
+        foreach (Step parent in Parents) parent.NoteHandler();
+    }
+
     /// <summary>Creates its operator for a task.</summary>
     public abstract void Connect(TaskContext task);
 }

@@ -48,7 +48,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     {
         if (parents.Any(parent => parent.Graph != this))
             throw new InvalidOperationException($"{application} uses a stream or table of another application. Connect them by a topic.");
-        return Add(new Step<TKey, TValue>(this, parents.SelectMany(parent => parent.Sources).ToHashSet(), connect));
+        return Add(new Step<TKey, TValue>(this, parents.SelectMany(parent => parent.Sources).ToHashSet(), connect) { Parents = parents });
     }
 
     public Step<TKey, TValue> AddSource<TKey, TValue>(
