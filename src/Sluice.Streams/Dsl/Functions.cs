@@ -36,7 +36,7 @@ internal static class Functions
 
         // Native AOT may have removed the method's metadata.
         if (RuntimeFeature.IsDynamicCodeSupported && function.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
-            throw new ArgumentException("Nothing would wait for this async function. Use Process with one that returns a task.", name);
+            throw new ArgumentException("Nothing would wait for this async function. Let it return a task.", name);
     }
 
     /// <summary>Returns what gets a handler's argument: a service, or the cancellation token.</summary>

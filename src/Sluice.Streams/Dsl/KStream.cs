@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Sluice.Streams.Operators;
+using Sluice.Streams.Tasks;
 using Sluice.Streams.Topologies;
 
 namespace Sluice.Streams;
@@ -168,10 +170,25 @@ public partial class KStream<TKey, TValue>
     public void ForEach(Action<TKey, TValue> action)
     {
         Functions.RequireSynchronous(action);
-        Flow.Step.Then<TKey, TValue>((task, _) => (in item) =>
-        {
-            if (task.Admit(nameof(ForEach), item.Time, hasKey: true, item.Value.CanBePassed)) action(item.Key.Value, item.Value.Value);
-        });
+        AddAction(_ => action);
+    }
+
+    /// <summary>Awaits a function for each record. That is outside of the transaction, so a failure can repeat the call.</summary>
+    [OverloadResolutionPriority(1)]
+    public void ForEach(Func<TKey, TValue, ValueTask> action)
+    {
+        ArgumentNullException.ThrowIfNull(action);
+        AddAwaitedAction((key, value, _) => action(key, value));
+    }
+
+    /// <summary>Awaits a function for each record. That is outside of the transaction, so a failure can repeat the call.</summary>
+    public void ForEach(Func<TKey, TValue, Task> action) => ForEach(Functions.ToAsync(action));
+
+    /// <summary>Awaits a function for each record. The token is canceled when the application can't wait for it any longer.</summary>
+    public void ForEach(Func<TKey, TValue, CancellationToken, Task> action)
+    {
+        ArgumentNullException.ThrowIfNull(action);
+        AddAwaitedAction((key, value, cancellationToken) => new ValueTask(action(key, value, cancellationToken)));
     }
 
     /// <summary>Writes the records to a topic, with their times and headers.</summary>
@@ -182,4 +199,24 @@ public partial class KStream<TKey, TValue>
         new(item.Key.Value, item.Value.Value, EventTime.ToDate(item.Time), item.Headers, !item.Value.Exists);
 
     private KStream<TKey, TValue> Continue(Step<TKey, TValue> step) => new(Flow with { Step = step });
+
+    private void AddAction(Func<TaskContext, Action<TKey, TValue>> create) => Flow.Step.Then<TKey, TValue>((task, _) =>
+    {
+        Action<TKey, TValue> action = create(task);
+        return (in item) =>
+        {
+            if (task.Admit(nameof(ForEach), item.Time, hasKey: true, item.Value.CanBePassed)) action(item.Key.Value, item.Value.Value);
+        };
+    });
+
+    private void AddAwaitedAction(Func<TKey, TValue, CancellationToken, ValueTask> action)
+    {
+        AddAction(task =>
+        {
+            var calls = new AwaitedAction<TKey, TValue>(action);
+            task.Handlers.Add(calls);
+            return calls.Add;
+        });
+        Flow.Step.NoteHandler();
+    }
 }

@@ -48,7 +48,7 @@ public sealed class TopologyTests
         Refused("how to merge", (three, _) =>
             three.GroupByKey().Window(TimeWindows.Session(TimeSpan.MaxValue)).Aggregate("s", () => 0, Math.Max));
         Refused("at least 1 ms", (_, _) => TimeWindows.Tumbling(TimeSpan.Zero));
-        Refused("Nothing would wait", (three, _) => three.ForEach(async (_, _) => await Task.Yield()));
+        Refused("Nothing would wait", (three, _) => three.ForEach(async void (_, _) => await Task.Yield()));
         Refused("Register that", (three, _) => three.Process("p", (int _, KeyState<int> _, Uri _) => { }));
     }
 
