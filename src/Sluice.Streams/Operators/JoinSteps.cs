@@ -15,7 +15,13 @@ internal static class JoinSteps
         StepGraph.CheckName(rule.Name);
 
         // A new key must be written as the other side's is, to get the same partition.
-        ISerde<TKey> keys = left.KeySerde ?? right.Keys;
+        ISerde<TKey> keys = (left.IsRekeyed, right.IsRekeyed) switch
+        {
+            (true, false) => right.Keys,
+            (false, true) => left.Keys,
+            _ => left.KeySerde ?? right.Keys,
+        };
+        RequireSamePartitions(rule.Name, left, right);
         left = (left with { KeySerde = keys, ValueSerde = left.Values }).ByKey(rule.Name + "-left");
         right = (right with { KeySerde = keys, ValueSerde = right.Values }).ByKey(rule.Name + "-right");
         StepGraph graph = left.Graph;
@@ -32,6 +38,7 @@ internal static class JoinSteps
     {
         ArgumentNullException.ThrowIfNull(table);
         string name = table.Name + "-join";
+        RequireSamePartitions(name, stream, table.Flow);
         stream = (stream with { KeySerde = table.Flow.KeySerde }).ByKey(name);
         var step = stream.Graph.Add<TKey, Joined<TLeft, TRight>>([stream.Step, table.Flow.Step], (task, outlet) =>
         {
@@ -70,9 +77,20 @@ internal static class JoinSteps
         KTable<TKey, TLeft> table, KTable<TKey, TRight> other, JoinKind kind)
     {
         ArgumentNullException.ThrowIfNull(other);
+        string name = $"{table.Name}-{other.Name}";
+        RequireSamePartitions(name, table.Flow, other.Flow);
         var step = table.Flow.Graph.Add<TKey, Joined<TLeft, TRight>>([table.Flow.Step, other.Flow.Step], (task, outlet) =>
             new TableJoin<TKey, TLeft, TRight>(task.OutletOf(table.Flow.Step), task.OutletOf(other.Flow.Step), outlet, kind).Connect());
         table.Flow.Graph.Copartition(step);
-        return new(new(step, table.Flow.KeySerde, ValueSerde: null), $"{table.Name}-{other.Name}");
+        return new(new(step, table.Flow.KeySerde, ValueSerde: null), name);
+    }
+
+    /// <summary>Only the serde of windows sends a windowed key to the partition of the key inside.</summary>
+    private static void RequireSamePartitions<TKey, TLeft, TRight>(string name, Flow<TKey, TLeft> left, Flow<TKey, TRight> right)
+    {
+        if (left.IsRekeyed || right.IsRekeyed || (left.KeySerde is IWindowedSerde) == (right.KeySerde is IWindowedSerde)) return;
+        throw new InvalidOperationException(
+            $"Only one side of the join {name} has the key serde of its windows, so equal keys would be in different partitions. "
+            + "Give windows.KeySerde<TKey>() to GroupBy, or to WithSerdes after the step that makes the other side's keys.");
     }
 }

@@ -61,7 +61,7 @@ internal sealed class Topology
                 $"The application {ApplicationId} combines topics by key that have different numbers of partitions: "
                 + string.Join(", ", known.Select(topic => $"{topic} has {counts[topic]}"))
                 + ". Equal keys would not meet. Call Repartition(\"name\") on one of the streams before the join or after the merge, "
-                + "or use topics with equal numbers of partitions.");
+                + "or use topics with equal numbers of partitions. For a table, that is From(topic).Repartition(name).ToTable(name).");
         }
         foreach (string topic in group) counts[topic] = count;
     }

@@ -87,6 +87,28 @@ public sealed class RecordTests
     }
 
     [Fact]
+    public async Task The_task_of_a_function_in_ForEach_is_awaited_and_can_fail_its_record()
+    {
+        var sent = new TaskCompletionSource();
+        var driver = new TopologyDriver(streams => streams.From<string, string>("in")
+            .ForEach((_, _) => sent.Task.WaitAsync(Timeout.InfiniteTimeSpan)));
+        Task run = driver.PipeAsync("in", (string?)null, "mail");
+        Assert.False(run.IsCompleted);
+        sent.SetException(new IOException());
+        await run;
+        Assert.IsType<IOException>(driver.Core.Failure?.Exception);
+    }
+
+    [Fact]
+    public async Task A_new_key_for_a_join_is_written_as_the_side_that_stays_has_it()
+    {
+        var driver = new TopologyDriver(streams => streams.From<int, int>("left")
+            .Join("join", streams.From<int, int>("right").SelectKey(value => value).WithSerdes(new OneByte()), TimeSpan.Zero));
+        await driver.PipeAsync("right", 1, 7);
+        Assert.Equal([0, 0, 0, 7], driver["app-join-right-repartition"].Single().Key);
+    }
+
+    [Fact]
     public async Task A_windowed_count_allocates_nothing_for_a_record()
     {
         var part = new TopologyDriver(streams => streams.From<int, int>("in").Where(value => value == 0).GroupByKey()

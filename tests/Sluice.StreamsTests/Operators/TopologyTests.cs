@@ -47,6 +47,11 @@ public sealed class TopologyTests
         Refused("ASCII letters", (three, _) => three.ToTable("../up"));
         Refused("how to merge", (three, _) =>
             three.GroupByKey().Window(TimeWindows.Session(TimeSpan.MaxValue)).Aggregate("s", () => 0, Math.Max));
+        Refused("windows.KeySerde", (three, _) =>
+        {
+            var counts = three.GroupByKey().Window(TimeWindows.Tumbling(TimeSpan.FromDays(1))).Count("counts");
+            counts.Join(counts.GroupBy("by-tens", (window, _) => window with { Key = window.Key / 10 }).Count("tens"));
+        });
         Refused("at least 1 ms", (_, _) => TimeWindows.Tumbling(TimeSpan.Zero));
         Refused("Nothing would wait", (three, _) => three.ForEach(async void (_, _) => await Task.Yield()));
         Refused("Register that", (three, _) => three.Process("p", (int _, KeyState<int> _, Uri _) => { }));
