@@ -4,8 +4,16 @@ namespace Sluice.Streams.Operators;
 
 /// <summary>Deserializes the records of a topic, and finds their times.</summary>
 internal sealed class Source<TKey, TValue>(
-    string topic, ISerde<TKey> keys, ISerde<TValue> values, Func<TValue, DateTimeOffset>? findTime, Outlet<TKey, TValue> outlet) : ISource
+    string topic,
+    ISerde<TKey> keys,
+    ISerde<TValue> values,
+    Func<TValue, DateTimeOffset>? findTime,
+    TimeProvider clock,
+    Outlet<TKey, TValue> outlet) : ISource
 {
+    /// <summary>The brokers' default for message.timestamp.after.max.ms. They would refuse each transaction with a later time.</summary>
+    private const long MaxAheadMs = TimeSpan.MillisecondsPerHour;
+
     private Item<TKey, TValue> _item;
 
     public MessageComponentType? Unreadable { get; private set; }
@@ -32,16 +40,21 @@ internal sealed class Source<TKey, TValue>(
         // A tombstone has no value to take the time from. Its timestamp could be far ahead of the values, and close all windows.
         long time = record.Timestamp;
         if (findTime is not null) time = value.Exists ? findTime(value.Value).ToUnixTimeMilliseconds() : Math.Max(0, partitionTime);
-        if (time is < 0 or > EventTime.Max)
-        {
-            Unreadable = MessageComponentType.Value;
-            throw new InvalidDataException(
-                $"The record at offset {record.Offset} of {topic} has the time {time} ms, which is not between the years 1970 and 9999. "
-                + "Correct its producer, or the argument \"time\" of From.");
-        }
+        if (time is < 0 or > EventTime.Max) throw BadTime(record, $"{time} ms, which is not between the years 1970 and 9999");
+
+        // A broker has accepted the record's own timestamp.
+        if (value.Exists && time > record.Timestamp && time > clock.GetUtcNow().ToUnixTimeMilliseconds() + MaxAheadMs)
+            throw BadTime(record, $"{EventTime.ToDate(time):u}, which is more than an hour in the future");
         _item = new(key, value, time, record.Headers);
         return time;
     }
 
     public void Push() => outlet.Send(_item);
+
+    private InvalidDataException BadTime(in InputRecord record, string time)
+    {
+        Unreadable = MessageComponentType.Value;
+        return new($"The record at offset {record.Offset} of {topic} has the time {time}. "
+            + "Correct its producer, or the argument \"time\" of From.");
+    }
 }

@@ -63,7 +63,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
         _sources.Add(topic);
         _windowBytes[topic] = (keys as IWindowedSerde)?.WindowBytes ?? 0;
         return Add(new Step<TKey, TValue>(this, new HashSet<string> { topic }, (task, outlet) =>
-            task.Sources[topic] = new Source<TKey, TValue>(topic, keys, values, findTime, outlet)));
+            task.Sources[topic] = new Source<TKey, TValue>(topic, keys, values, findTime, task.Clock, outlet)));
     }
 
     public void AddSink<TKey, TValue>(Step<TKey, TValue> parent, string topic, ISerde<TKey> keys, ISerde<TValue> values)

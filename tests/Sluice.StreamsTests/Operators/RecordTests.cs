@@ -81,6 +81,9 @@ public sealed class RecordTests
         await driver.PipeAsync("in", 1, -5L);
         Assert.IsType<InvalidDataException>(driver.Core.Failure?.Exception);
         driver.Core.Skip();
+        await driver.PipeAsync("in", 1, driver.Now.AddMinutes(61).ToUnixTimeMilliseconds());
+        Assert.Contains("in the future", driver.Core.Failure?.Exception.Message, StringComparison.Ordinal);
+        driver.Core.Skip();
         await driver.PipeAsync("in", 1, 5L, time: 900);
         await driver.PipeAsync("in", 1, (long?)null, time: 900);
         Assert.Equal([5, 5], driver["out"].Select(record => record.Time));
