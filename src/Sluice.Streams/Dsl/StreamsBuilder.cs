@@ -29,7 +29,12 @@ public sealed class StreamsBuilder
 
     /// <summary>Reads a topic as a table, of which each task has one partition. It is short for <c>From(topic).ToTable(name)</c>.</summary>
     /// <param name="name">The name of the store. The default is the topic's.</param>
-    public KTable<TKey, TValue> Table<TKey, TValue>(string topic, string? name = null) => From<TKey, TValue>(topic).ToTable(name ?? topic);
+    public KTable<TKey, TValue> Table<TKey, TValue>(
+        string topic,
+        string? name = null,
+        Func<TValue, DateTimeOffset>? time = null,
+        ISerde<TKey>? keySerde = null,
+        ISerde<TValue>? valueSerde = null) => From(topic, time, keySerde, valueSerde).ToTable(name ?? topic);
 
     /// <summary>Returns a table of <c>AddTable</c>. Each instance has all of it, so a stream can join it by any key.</summary>
     public ITable<TKey, TValue> GlobalTable<TKey, TValue>(string topic)
