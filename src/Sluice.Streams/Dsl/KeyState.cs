@@ -55,6 +55,9 @@ public class KeyState<T>
     /// <summary>The headers of the record. A timer has none.</summary>
     public Headers Headers => Call.Trigger.Headers;
 
+    /// <summary>Where the record was read, in an input or a repartition topic. Null if a timer or a closed window is the cause.</summary>
+    public TopicPartitionOffset? Origin => Call.Origin;
+
     /// <summary>A scope that ends with this call of the handler.</summary>
     public IServiceProvider Services => Call.Services;
 

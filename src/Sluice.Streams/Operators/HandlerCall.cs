@@ -5,7 +5,7 @@ using Sluice.Streams.Tasks;
 namespace Sluice.Streams.Operators;
 
 /// <summary>The timers and services of the handler that is running. A step uses one object for all its calls.</summary>
-internal sealed class HandlerCall(TaskContext task, string name, RawStore? eventTimers, RawStore? clockTimers)
+internal sealed class HandlerCall(TaskContext task, string name, int partition, RawStore? eventTimers, RawStore? clockTimers)
 {
     private AsyncServiceScope? _scope;
 
@@ -18,6 +18,8 @@ internal sealed class HandlerCall(TaskContext task, string name, RawStore? event
     public CancellationToken CancellationToken { get; private set; }
 
     public TimeProvider Clock => task.Clock;
+
+    public TopicPartitionOffset? Origin => task.Input is { } input ? new(input.Topic, partition, input.Head.Offset) : null;
 
     public IServiceProvider Services => (_scope ??= task.Services.CreateAsyncScope()).ServiceProvider;
 

@@ -34,7 +34,7 @@ internal sealed class KeyProcessor<TKey, TValue, TState, TResult> : IHandlerCall
             task.ClockWork.Add(
                 new DueEntries<TKey>(clockTimers, plan.Keys, () => task.Clock.GetUtcNow().ToUnixTimeMilliseconds(), FireClockTimer));
         }
-        _call = new HandlerCall(task, plan.Name, timers, clockTimers);
+        _call = new HandlerCall(task, plan.Name, store.Committed.Partition.Partition, timers, clockTimers);
         _context = new(_call, outlet);
         task.Handlers.Add(this);
     }
