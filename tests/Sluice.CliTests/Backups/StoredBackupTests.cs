@@ -34,6 +34,19 @@ public sealed class StoredBackupTests : IDisposable
     }
 
     [Fact]
+    public void Reads_that_begin_together_list_the_chunks_once()
+    {
+        var store = new SlowListing();
+        using var files = new StoredBackupFiles(store, "s3://bucket/", _clock);
+        Chunk[] chunks = [.. Enumerable.Range(0, ChunkReader.MaxReads).Select(static i => new Chunk($"{i}", 1, i))];
+
+        using (var reader = new ChunkReader(new BackupFolder(files).Read, chunks))
+            Assert.Throws<CommandFailedException>(() => reader.Read(chunks[0]));
+
+        Assert.Equal(1, store.Listings);
+    }
+
+    [Fact]
     public void A_second_run_is_refused_as_long_as_the_first_one_lives()
     {
         using StoredBackupFiles first = Open(), second = Open();
@@ -82,4 +95,27 @@ public sealed class StoredBackupTests : IDisposable
 
     private StoredBackupFiles Open(TimeProvider? time = null) =>
         new(new FolderStore(new PortableDisk(), _directory.Path.Replace('\\', '/')), "s3://bucket/", time ?? _clock);
+
+    private sealed class SlowListing : IRemoteStore
+    {
+        private readonly ManualResetEventSlim _second = new();
+        private int _listings;
+
+        public int Listings => _listings;
+
+        public IReadOnlyList<RemoteEntry> List(string folder)
+        {
+            if (Interlocked.Increment(ref _listings) > 1) _second.Set();
+            _second.Wait(200, TestContext.Current.CancellationToken);
+            return [];
+        }
+
+        public void Write(string key, Stream content) => throw new NotSupportedException();
+
+        public int Read(string key, long position, Span<byte> buffer) => throw new NotSupportedException();
+
+        public void Delete(string key) => throw new NotSupportedException();
+
+        public void Dispose() => _second.Dispose();
+    }
 }

@@ -10,6 +10,7 @@ namespace Sluice.Cli.Engines.Backups;
 internal sealed class StoredBackupFiles(IRemoteStore store, string url, TimeProvider time) : IBackupFiles
 {
     private readonly ConcurrentDictionary<string, ConcurrentDictionary<string, long>> _sizes = [];
+    private readonly Lock _listing = new();
     private StoreLease? _lease;
 
     public string Name => url.TrimEnd('/');
@@ -71,6 +72,10 @@ internal sealed class StoredBackupFiles(IRemoteStore store, string url, TimeProv
 
     private static string NameOf(string key) => key[(key.LastIndexOf('/') + 1)..];
 
-    private ConcurrentDictionary<string, long> SizesIn(string folder) =>
-        _sizes.GetOrAdd(folder, key => new(store.List(key).Select(static entry => KeyValuePair.Create(entry.Name, entry.Bytes))));
+    /// <summary>Several chunks are read and written at once. Without the lock, each of them would list the whole folder.</summary>
+    private ConcurrentDictionary<string, long> SizesIn(string folder)
+    {
+        lock (_listing)
+            return _sizes.GetOrAdd(folder, key => new(store.List(key).Select(static file => KeyValuePair.Create(file.Name, file.Bytes))));
+    }
 }
