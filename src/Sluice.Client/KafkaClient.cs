@@ -83,6 +83,16 @@ public sealed class KafkaClient : IAsyncDisposable, IDisposable
         string host, int port, ApiKey api, short version, byte[] request, CancellationToken cancellationToken = default) =>
         new RawRequest(api, version, request).SendAsync(_runtime, _connections, host, port, cancellationToken);
 
+    /// <summary>
+    /// Like <see cref="SendRequestAsync"/>, but first sends requests that have no response, which are those of Produce with <c>acks=0</c>.
+    /// All use one connection. A broker closes it if it refuses such a request, and the call then fails.
+    /// </summary>
+    /// <exception cref="KafkaException">The node can't be reached, has closed the connection, or lacks this version of the API.</exception>
+    public Task<byte[]> SendRequestsAsync(
+        string host, int port, ApiKey api, short version, IEnumerable<byte[]> withoutResponse, byte[] last,
+        CancellationToken cancellationToken = default) =>
+        new RawRequest(api, version, last) { Preceding = withoutResponse }.SendAsync(_runtime, _connections, host, port, cancellationToken);
+
     /// <summary>Returns the number of partitions of a topic, for choosing one. It finds or creates the topic as a producer does.</summary>
     /// <exception cref="KafkaException">The topic can't be used, or doesn't appear within <c>default.api.timeout.ms</c>.</exception>
     public ValueTask<int> CountPartitionsAsync(string topic, CancellationToken cancellationToken = default) =>

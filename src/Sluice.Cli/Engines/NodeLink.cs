@@ -35,14 +35,21 @@ internal sealed record NodeLink(KafkaClient Client, string Host, int Port)
         return response;
     }
 
-    public async Task<TResponse> SendAsync<TResponse>(ApiKey api, short version, IMessage request) where TResponse : IMessage, new()
+    /// <summary>Sends a request. Those that precede it have no response, and use the same connection.</summary>
+    public async Task<TResponse> SendAsync<TResponse>(ApiKey api, short version, IMessage request, IEnumerable<IMessage>? preceding = null)
+        where TResponse : IMessage, new()
     {
-        var writer = new WireWriter();
-        request.Write(writer, version);
-        byte[] bytes = await Client.SendRequestAsync(Host, Port, api, version, writer.Written.ToArray());
+        byte[] bytes = await Client.SendRequestsAsync(Host, Port, api, version, preceding?.Select(Encode) ?? [], Encode(request));
         var reader = new WireReader(bytes, int.MaxValue);
         var response = new TResponse();
         response.Read(ref reader, version);
         return response;
+
+        byte[] Encode(IMessage message)
+        {
+            var writer = new WireWriter();
+            message.Write(writer, version);
+            return writer.Written.ToArray();
+        }
     }
 }

@@ -17,19 +17,34 @@ public sealed class MirrorPipelineTests : MirrorPair
     private FaultRule Writes => New.Faults.On(ApiKey.Produce).ForTopic(Topic);
 
     [Theory]
-    [InlineData(0, 0, 1)] // the target doesn't know the producer yet, and would accept the second batch
-    [InlineData(3, 0, 11)] // the target refuses the ten that are under way
-    [InlineData(3, 2, 1)] // the target may forget a producer of old records at any time
-    public async Task No_batch_overtakes_one_that_Kafka_has_refused(int refused, int ageDays, int requestsInVain)
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task Kafka_gets_no_batch_behind_one_that_it_has_refused_because_it_may_have_forgotten_the_producer(int refused)
     {
-        await FillAsync(Batches, ageDays);
+        await FillAsync(Batches);
         PoseAsApache(New);
         Writes.Skip(refused).FailWith(ErrorCode.NotEnoughReplicas);
 
         Mirror(Old, New);
 
         await AssertCopiedAsync(New);
-        Assert.Equal(Batches + requestsInVain, New.Faults.Count(ApiKey.Produce, Topic));
+        Assert.Equal(Batches + 1, New.Faults.Count(ApiKey.Produce, Topic));
+    }
+
+    [Fact]
+    public async Task In_a_compacted_topic_a_fetch_begins_with_a_batch_of_one_record()
+    {
+        await SetAsync(Old, Topic, ConfigChange.Set("cleanup.policy", "compact"));
+        await WriteAsync(Old, "abc");
+        PoseAsApache(New);
+        FaultGate second = Writes.Skip(1).Hold();
+        Task mirror = Task.Run(() => Mirror(Old, New), Token);
+        await Task.WhenAny(mirror, second.Entered);
+
+        Assert.Equal("a0", await ReadAsync(New));
+        second.Release();
+        await mirror;
+        Assert.Equal("a0 b1 c2", await ReadAsync(New));
     }
 
     [Theory]
@@ -132,7 +147,7 @@ public sealed class MirrorPipelineTests : MirrorPair
         new($"mirror --from {Old.BootstrapServers} --to {New.BootstrapServers} --interval 10m --until-caught-up".Split(' '));
 
     /// <summary>Writes numbered records, each in a batch of its own. With the default limit, no two can be joined.</summary>
-    private async Task FillAsync(int end, int ageDays = 0, int maxBatchBytes = 100_000, int first = 0)
+    private async Task FillAsync(int end, int maxBatchBytes = 100_000, int first = 0)
     {
         await SetAsync(Old, Topic, ConfigChange.Set("max.message.bytes", $"{maxBatchBytes}"));
         var source = new MirrorSide(Old.CreateClient(), "source");
@@ -141,7 +156,7 @@ public sealed class MirrorPipelineTests : MirrorPair
         {
             using var batch = new RecordBatchBuilder(new RecordBatchSettings());
             byte[] value = System.Text.Encoding.UTF8.GetBytes($"{i}".PadRight(BatchBytes));
-            batch.Append(DateTimeOffset.UtcNow.AddDays(-ageDays).ToUnixTimeMilliseconds(), null, value);
+            batch.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), null, value);
             Assert.Equal(0, (await source.ProduceAsync([(new(Topic, 0), batch.Build())], acks: -1)).Values.Single().ErrorCode);
         }
     }

@@ -24,21 +24,29 @@ public sealed class MirrorSizeTests
         Assert.Equal(fetchMiB << 20, FetchSizes.Share(heapMiB << 20, brokers));
 
     [Theory]
-    [InlineData(11, false, true)]
-    [InlineData(13, false, false)]
-    [InlineData(0, true, false)]
-    public void Only_recent_records_of_a_topic_without_compaction_are_pipelined(long ageHours, bool isCompacted, bool expected) =>
-        Assert.Equal(expected, PendingWrites.MayPipeline(CreateWrites(CompressionType.None), isCompacted, nowMs: ageHours * 3_600_000));
+    [InlineData(false, "1 5")]
+    [InlineData(true, "1 1 2 2")]
+    public void The_first_batch_gets_a_response_and_in_a_compacted_topic_each_single_record_too(bool isCompacted, string expected)
+    {
+        var log = new MirroredPartition(new("orders", 0), new MirroredTopic("orders", null!), null!)
+        {
+            State = new CopyState(new([new OffsetSync(0, 0)]), "source", "target"),
+        };
+        log.MarkVerified();
+        int[] records = [1, 9, 9, 1, 9, 9];
+        var pending = new PendingWrites(log, [.. records.Select(static count => new PartitionWrite([0], count, 0, count))], 0, isCompacted);
+
+        Assert.Equal(expected, string.Join(' ', records.Select(_ => pending.TakeNext().Count).Where(static count => count > 0)));
+    }
 
     [Theory]
-    [InlineData(CompressionType.None, false, true)]
-    [InlineData(CompressionType.Gzip, false, false)]
-    [InlineData(CompressionType.Gzip, true, true)]
-    public void Joined_batches_keep_their_records_and_the_limit_although_deltas_grow(CompressionType codec, bool recompresses, bool joins)
+    [InlineData(CompressionType.None, true)]
+    [InlineData(CompressionType.Gzip, false)]
+    public void Joined_batches_keep_their_records_and_the_limit_although_deltas_grow(CompressionType codec, bool joins)
     {
         List<PartitionWrite> writes = CreateWrites(codec);
 
-        List<PartitionWrite> joined = BatchJoining.Join(writes, maxBatchBytes: 3_000, recompresses);
+        List<PartitionWrite> joined = BatchJoining.Join(writes, maxBatchBytes: 3_000);
 
         Assert.Equal(joins, joined.Count < writes.Count / 2);
         Assert.Same(writes[^1], joined[^1]);

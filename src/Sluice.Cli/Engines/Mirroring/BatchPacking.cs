@@ -47,7 +47,7 @@ internal static class BatchPacking
     }
 
     /// <summary>For Apache Kafka: one batch in each write, without gaps between its records.</summary>
-    public static List<PartitionWrite> PackDensely(FetchedBatches committed, int maxBatchBytes)
+    public static List<PartitionWrite> PackDensely(FetchedBatches committed, int maxBatchBytes, bool isFirstRecordAlone = false)
     {
         List<PartitionWrite> writes = [];
         var settings = new RecordBatchSettings();
@@ -56,7 +56,8 @@ internal static class BatchPacking
         foreach ((RecordBatchHeader header, Memory<byte> batch) in committed.Batches)
         {
             bool goesAsItIs = header.RecordCount == header.LastOffsetDelta + 1 && header.TimestampType == TimestampType.CreateTime
-                && batch.Length <= maxBatchBytes && (batch.Length >= LargeBatchBytes || committed.Batches.Count == 1);
+                && batch.Length <= maxBatchBytes && (batch.Length >= LargeBatchBytes || committed.Batches.Count == 1)
+                && (header.RecordCount == 1 || !IsNextAlone());
             if (goesAsItIs || header.Codec != settings.Codec) Flush(header.Codec);
             if (goesAsItIs) writes.Add(new PartitionWrite(batch.ToArray(), header.RecordCount, header.NextOffset, header.RecordCount));
             else FetchedBatches.ReadRecords(batch.Span, Join);
@@ -65,12 +66,15 @@ internal static class BatchPacking
         writes.Add(new PartitionWrite([], 0, committed.End, 0));
         return writes;
 
+        bool IsNextAlone() => isFirstRecordAlone && writes.Count == 0;
+
         void Join(in RecordBatchHeader header, in RecordReader record)
         {
             int size = builder.EstimatedSize + record.Key.Length + record.Value.Length + record.HeaderBytes.Length;
             if (size > Math.Min(JoinedBytes, maxBatchBytes / 2)) Flush(header.Codec);
             builder.AppendAt(builder.RecordCount, record.Timestamp, in record);
             next = record.Offset + 1;
+            if (IsNextAlone()) Flush(header.Codec);
         }
 
         void Flush(CompressionType nextCodec)

@@ -155,16 +155,18 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         }
     }
 
-    /// <summary>Writes to partitions of one leader.</summary>
+    /// <summary>
+    /// Writes to partitions of one leader, and returns the result of the last write to each. Its earlier writes go before that with
+    /// <c>acks=0</c>, so the broker closes the connection at the first that it refuses.
+    /// </summary>
     public async Task<Dictionary<TopicPartition, ProduceResponsePartitionResponse>> ProduceAsync(
         IReadOnlyList<(TopicPartition Partition, byte[] Records)> writes, short acks, NodeLink? link = null)
     {
-        var topics = writes.GroupBy(
-            static one => one.Partition.Topic,
-            static one => new ProduceRequestPartitionData { Index = one.Partition.Partition, Records = one.Records },
-            static (topic, all) => new ProduceRequestTopicData { Name = topic, PartitionData = [.. all] });
+        var byPartition = writes.ToLookup(static write => write.Partition);
+        var earlier = byPartition.SelectMany(static all => all.SkipLast(1).Index())
+            .GroupBy(static write => write.Index, static write => write.Item, static (_, together) => CreateProduce(together, acks: 0));
         var response = await (link ?? LinkToLeader(writes[0].Partition)).SendAsync<ProduceResponse>(
-            ApiKey.Produce, ProduceVersion, new ProduceRequest { Acks = acks, TimeoutMs = ProduceTimeoutMs, TopicData = [.. topics] });
+            ApiKey.Produce, ProduceVersion, CreateProduce(byPartition.Select(static all => all.Last()), acks), earlier);
         Dictionary<TopicPartition, ProduceResponsePartitionResponse> found = [];
         foreach (ProduceResponseTopic topic in response.Responses)
         {
@@ -218,6 +220,15 @@ internal sealed class MirrorSide(KafkaClient client, string name)
 
     public NodeLink LinkToLeader(TopicPartition partition) =>
         Link(Brokers.FirstOrDefault(broker => broker.Id == Find(partition)?.Leader) ?? throw Unavailable(partition));
+
+    private static ProduceRequest CreateProduce(IEnumerable<(TopicPartition Partition, byte[] Records)> writes, short acks)
+    {
+        var topics = writes.GroupBy(
+            static one => one.Partition.Topic,
+            static one => new ProduceRequestPartitionData { Index = one.Partition.Partition, Records = one.Records },
+            static (topic, all) => new ProduceRequestTopicData { Name = topic, PartitionData = [.. all] });
+        return new ProduceRequest { Acks = acks, TimeoutMs = ProduceTimeoutMs, TopicData = [.. topics] };
+    }
 
     private async Task<bool> MayLackEndAsync(string topic) =>
         await Admin.DescribeConfigsAsync([ConfigTarget.Topic(topic)]) is [{ IsSuccess: true } found]

@@ -141,10 +141,11 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
     {
         CopyState state = log.State!;
         (log.State, log.ServedAt) = (state with { Mark = committed.Last ?? state.Mark }, Stopwatch.GetTimestamp());
-        if (state.KeepsGaps) return new(log, [BatchPacking.PackWithGaps(committed, state.Map.Last)], fetchedBytes, mayPipeline: false);
-        List<PartitionWrite> writes = BatchPacking.PackDensely(committed, log.Topic.MaxBatchBytes);
-        bool mayPipeline = PendingWrites.MayPipeline(writes, log.Topic.IsCompacted, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-        return new(log, BatchJoining.Join(writes, log.Topic.MaxJoinedBytes, recompresses: !mayPipeline), fetchedBytes, mayPipeline);
+        bool isCompacted = log.Topic.IsCompacted;
+        if (state.KeepsGaps) return new(log, [BatchPacking.PackWithGaps(committed, state.Map.Last)], fetchedBytes, isCompacted);
+        List<PartitionWrite> writes = BatchPacking.PackDensely(committed, log.Topic.MaxBatchBytes, isFirstRecordAlone: isCompacted);
+        int alone = isCompacted ? 1 : 0;
+        return new(log, [.. writes[..alone], .. BatchJoining.Join(writes[alone..], log.Topic.MaxJoinedBytes)], fetchedBytes, isCompacted);
     }
 
     private sealed record Fetch(

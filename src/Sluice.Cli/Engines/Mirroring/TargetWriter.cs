@@ -20,24 +20,11 @@ internal sealed class TargetWriter(MirrorContext context)
     {
         if (!keepsGaps) await CheckEndsAsync(pending);
         short acks = keepsGaps ? CopiedBatches.Acks : (short)-1;
-        while (PlanRequests(pending) is { Count: > 0 } requests)
+        while (TakeNext(pending) is { Count: > 0 } parts)
         {
-            // The client sends in the order of the calls.
-            var responses = requests.ConvertAll(
-                request => context.Target.ProduceAsync([.. request.Select(static part => (part.Log.Partition, part.Write.Bytes))], acks));
-            await ((Task)Task.WhenAll(responses)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            HashSet<MirroredPartition> failed = [];
-            foreach (var (request, response) in requests.Zip(responses))
-            {
-                var results = await response;
-
-                // After a partition's first failure, only a comparison of the logs can say what the target has.
-                foreach ((MirroredPartition log, PartitionWrite write) in request.Where(part => !failed.Contains(part.Log)))
-                {
-                    OnResult(log, write, results[log.Partition]);
-                    if (!log.IsVerified) failed.Add(log);
-                }
-            }
+            var results = await context.Target.ProduceAsync(
+                [.. parts.SelectMany(static part => part.Writes, static (part, write) => (part.Log.Partition, write.Bytes))], acks);
+            foreach ((MirroredPartition log, List<PartitionWrite> writes) in parts) OnResult(log, writes, results[log.Partition]);
         }
     }
 
@@ -51,23 +38,23 @@ internal sealed class TargetWriter(MirrorContext context)
         }
     }
 
-    /// <summary>Returns the requests that are sent together. Each has at most one write for a partition.</summary>
-    private List<List<Part>> PlanRequests(List<PendingWrites> pending)
+    /// <summary>Returns the writes of the next round trip.</summary>
+    private List<Part> TakeNext(List<PendingWrites> pending)
     {
-        List<List<Part>> requests = [];
+        List<Part> parts = [];
         foreach (PendingWrites writes in pending)
         {
-            CopyState state = writes.Log.State!;
+            if (writes.TakeNext() is not { Count: > 0 } next) continue;
+            parts.Add(new Part(writes.Log, next));
+            if (writes.Log.State is not { KeepsGaps: false } state) continue;
             long offset = state.Map.Last.Target;
-            foreach ((int index, PartitionWrite write) in writes.TakeNext().Index())
+            foreach (PartitionWrite write in next)
             {
-                if (!state.KeepsGaps) SetProducer(write.Bytes, offset, state.SequenceBase);
+                SetProducer(write.Bytes, offset, state.SequenceBase);
                 offset += write.TargetOffsets;
-                if (index == requests.Count) requests.Add([]);
-                requests[index].Add(new Part(writes.Log, write));
             }
         }
-        return requests;
+        return parts;
     }
 
     private void SetProducer(byte[] batch, long offset, long sequenceBase)
@@ -77,12 +64,13 @@ internal sealed class TargetWriter(MirrorContext context)
         RecordBatchEdit.SetProducer(batch, id, sequence);
     }
 
-    private void OnResult(MirroredPartition log, PartitionWrite write, ProduceResponsePartitionResponse result)
+    /// <summary>The result is that of the last write. If it is replicated at the expected offset, so are those before it.</summary>
+    private void OnResult(MirroredPartition log, List<PartitionWrite> writes, ProduceResponsePartitionResponse result)
     {
-        long end = log.State!.Map.Last.Target;
+        long end = log.State!.Map.Last.Target + writes.SkipLast(1).Sum(static write => write.TargetOffsets);
 
         // Before Kafka 2.5, a producer that the broker has forgotten must begin with the sequence number 0.
-        if (result.ErrorCode == (short)ErrorCode.UnknownProducerId) log.State = log.State with { SequenceBase = end };
+        if (result.ErrorCode == (short)ErrorCode.UnknownProducerId && writes.Count == 1) log.State = log.State with { SequenceBase = end };
         try
         {
             if ((ErrorCode)result.ErrorCode is ErrorCode.OffsetOutOfRange or ErrorCode.OutOfOrderSequenceNumber)
@@ -93,7 +81,7 @@ internal sealed class TargetWriter(MirrorContext context)
             // compacted since.
             bool isDuplicate = result.LogAppendTimeMs >= 0 && !log.Topic.HasAppendTime;
             if (result.BaseOffset != end || isDuplicate) log.MarkUnverified();
-            else log.OnWritten(write);
+            else writes.ForEach(log.OnWritten);
         }
         catch (Exception e) when (log.TryHandle(e))
         {
@@ -101,5 +89,5 @@ internal sealed class TargetWriter(MirrorContext context)
         }
     }
 
-    private sealed record Part(MirroredPartition Log, PartitionWrite Write);
+    private sealed record Part(MirroredPartition Log, List<PartitionWrite> Writes);
 }
