@@ -68,6 +68,16 @@ run_samples() {
   done
 }
 
+# Each kind of fault comes once. Only the instances run under Wine.
+run_streams_app() {
+  local folder=$PWD/tests/Sluice.StreamsCampaign/bin/Debug/net10.0
+  prepare tests/Sluice.StreamsCampaign || return
+  # Wine's services must not be started by an instance, because they would keep its output open after a kill.
+  wine cmd /c 'set /p line=' < <(while kill -0 $$ 2>/dev/null; do sleep 1; done) >/dev/null 2>&1 &
+  "$folder/Sluice.StreamsCampaign" --instance "$folder/Sluice.StreamsInstance$ending" --faults 13 --session-timeout 6000 \
+    --port $((${SLUICE_PORT:-21200} - 3)) "$@"
+}
+
 run_part() {
   case $1 in
     unit) run_tests Sluice.Tests "${@:2}" ;;
@@ -75,6 +85,7 @@ run_part() {
     pure) run_tests Sluice.PureTests "${@:2}" ;;
     applications) run_tests Sluice.ApplicationTests "${@:2}" ;;
     streams) run_tests Sluice.StreamsTests "${@:2}" ;;
+    streams-app) run_streams_app "${@:2}" ;;
     life) prepare src/Sluice.Cli && tests/OtherSystems/life.sh "${emulator[@]}" "$PWD/src/Sluice.Cli/bin/Debug/net10.0/sluice$ending" ;;
     samples) run_samples "${@:2}" ;;
     *) echo "There is no part $1."; return 2 ;;
@@ -86,7 +97,7 @@ export DOTNET_EnableWriteXorExecute=0
 if [[ $kind == windows ]]; then
   need wine "wine wine64"
   need curl curl
-  system=win-x64 ending=.exe emulator=(wine) parts=(life samples applications streams storage pure unit)
+  system=win-x64 ending=.exe emulator=(wine) parts=(life samples streams-app applications streams storage pure unit)
   install_dotnet
   export WINEPREFIX=$PWD/artifacts/systems/wine WINEDEBUG=-all DOTNET_ROOT_X64=Z:$runtime LC_ALL=C.UTF-8
   # Wine can't unwind an exception through the native code of reflection while another one is handled, as it is after a skipped test.

@@ -36,7 +36,8 @@ public sealed class ProjectReferenceTests
             from project in XDocument.Load(Repository.PathOf("Sluice.slnx")).Descendants("Project")
             let path = project.Attribute("Path")!.Value
             where path.Split('/')
-                is not (["bench", ..] or [_, "Sluice.Chaos" or "Sluice.Mutation" or "Sluice.Scenarios" or "Sluice.Simulation", _])
+                is not (["bench", ..] or [_, "Sluice.Chaos" or "Sluice.Mutation" or "Sluice.Scenarios" or "Sluice.Simulation", _]
+                    or [_, "Sluice.StreamsCampaign" or "Sluice.StreamsInstance", _])
             select path;
         JsonNode filter = JsonNode.Parse(File.ReadAllText(Repository.PathOf("tests/Tests.slnf")))!;
         Assert.Equal(wanted.Order(StringComparer.Ordinal), filter["solution"]!["projects"]!.AsArray().GetValues<string>());
