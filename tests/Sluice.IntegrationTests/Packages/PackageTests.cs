@@ -7,8 +7,14 @@ namespace Sluice.IntegrationTests.Packages;
 [Trait("Category", "Slow")]
 public sealed class PackageTests(PackageFolder packages) : IClassFixture<PackageFolder>
 {
-    /// <summary>Replaces the endless run of the listener's example. It sends a record in each way, and waits for both.</summary>
+    /// <summary>Replaces the endless run of the listener's example. It sends a record in each way, and counts both in SQLite.</summary>
     private const string Greetings = """
+        var counting = app.MapStreams(
+            "counting", streams => streams.From<string, string>("greetings").GroupBy("all", _ => "all").Count("counts"), options =>
+            {
+                options.StateDirectory = Path.Combine(AppContext.BaseDirectory, "state");
+                Sluice.Streams.SqliteStreamsExtensions.UseSqlite(options);
+            });
         await app.StartAsync();
         var config = new Sluice.Confluent.ProducerConfig { BootstrapServers = "localhost:9092" };
         using (var producer = new Sluice.Confluent.ProducerBuilder<string, string>(config).Build())
@@ -18,6 +24,8 @@ public sealed class PackageTests(PackageFolder packages) : IClassFixture<Package
         int same = await schemas.RegisterSchemaAsync("greetings-value", "\"string\"");
         await app.Services.GetRequiredService<KafkaClient>().ProduceAsync("greetings", $"{typeof(Sluice.Outbox.IOutbox)} {same}");
         while (app.Services.GetRequiredService<Sluice.Hosting.IListenerRegistry>()["greetings"].Status.Processed < 2) await Task.Delay(10);
+        await counting.WaitUntilIdleAsync(TimeSpan.FromMinutes(5));
+        Console.WriteLine($"{await counting.Store<string, long>("counts").GetAsync("all")} greetings");
         await app.StopAsync();
         """;
 
@@ -40,7 +48,7 @@ public sealed class PackageTests(PackageFolder packages) : IClassFixture<Package
         Assert.True(result.ExitCode == 0 && result.Out.TrimEnd() == output, result.ToString());
     }
 
-    /// <summary>They share a project, because each build takes seconds. Three of them come only as dependencies of the others.</summary>
+    /// <summary>They share a project, because each build takes seconds. Four of them come only as dependencies of the others.</summary>
     [Fact]
     public void The_other_packages_work_together_in_a_web_project()
     {
@@ -62,11 +70,12 @@ public sealed class PackageTests(PackageFolder packages) : IClassFixture<Package
             <FrameworkReference Include="Microsoft.AspNetCore.App" />
             <PackageReference Include="Sluice.Confluent.SchemaRegistry" Version="{PackageFolder.Version}" />
             <PackageReference Include="Sluice.OpenTelemetry" Version="{PackageFolder.Version}" />
+            <PackageReference Include="Sluice.Streams.Sqlite" Version="{PackageFolder.Version}" />
             <PackageReference Include="OpenTelemetry" Version="{FindVersion("OpenTelemetry.Api")}" />
             """);
         Assert.True(result.ExitCode == 0, result.ToString());
         Assert.Equal(
-            ["Hello from Confluent's types!", "Sluice.Outbox.IOutbox 1", "The schema has the ID 1."],
+            ["2 greetings", "Hello from Confluent's types!", "Sluice.Outbox.IOutbox 1", "The schema has the ID 1."],
             result.Out.TrimEnd().Split(Environment.NewLine).Order(StringComparer.Ordinal));
     }
 
