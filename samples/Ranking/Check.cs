@@ -13,8 +13,8 @@ internal sealed class Check(KafkaClient kafka, Scoreboard board)
         Dictionary<int, List<long>> offsets = standing.Offsets.Keys.ToDictionary(static id => id, static _ => new List<long>());
         await foreach (ConsumeResult<string, Order> record in kafka.ReadLogAsync<Order>(Order.Topic, token))
         {
-            if (record.Offset >= standing.Offsets.GetValueOrDefault(record.Partition)) continue;
-            orders[record.Key ?? ""] = record.Value;
+            if (record.Key is null || record.Offset >= standing.Offsets.GetValueOrDefault(record.Partition)) continue;
+            orders[record.Key] = record.Value;
             offsets[record.Partition].Add(record.Offset);
         }
 
@@ -43,8 +43,8 @@ internal sealed class Check(KafkaClient kafka, Scoreboard board)
     }
 
     /// <summary>
-    /// Shows whether the listener began too late or skipped records, or the log has lost some. A difference alone is no mistake, because
-    /// a new process leaves out old records, and compaction removes those that were replaced.
+    /// Shows whether the application has skipped or repeated records, or the log has lost some. A difference alone is no mistake, because
+    /// retention deletes old records, and compaction removes those that were replaced.
     /// </summary>
     private static string CompareRecords(Standing standing, Dictionary<int, List<long>> offsets)
     {
@@ -52,9 +52,9 @@ internal sealed class Check(KafkaClient kafka, Scoreboard board)
         foreach ((int partition, List<long> logged) in offsets.OrderBy(static one => one.Key))
         {
             Read read = standing.Reads[partition];
-            string inListener = $"{read.Count} of the offsets {read.First} to {standing.Offsets[partition] - 1}";
+            string inTally = $"{read.Count} of the offsets {read.First} to {standing.Offsets[partition] - 1}";
             string inLog = logged.Count == 0 ? "none" : $"{logged.Count} of the offsets {logged[0]} to {logged[^1]}";
-            if (inListener != inLog) differences.Add($"In partition {partition}, the listener got {inListener}, and the log has {inLog}.");
+            if (inTally != inLog) differences.Add($"In partition {partition}, the tally has {inTally}, and the log has {inLog}.");
         }
         return differences.Count > 0
             ? string.Join(' ', differences)

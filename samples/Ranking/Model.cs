@@ -19,10 +19,15 @@ internal sealed record Rank(string Product, long Score);
 /// <param name="Top">The best products. Of two with the same score, the first by name is ahead.</param>
 /// <param name="Window">The number of the current window, counted from 1970.</param>
 /// <param name="Offsets">The next offset of each partition from which an order was read.</param>
-/// <param name="Reads">Where this process began to read each of these partitions, and how many records it got.</param>
-/// <param name="Counts">What has become of the records that this process has read.</param>
-internal sealed record Standing(Rank[] Top, long Window, Dictionary<int, long> Offsets, Dictionary<int, Read> Reads, Counts Counts);
+/// <param name="Reads">Where the application began to read each of these partitions, and how many records it got.</param>
+/// <param name="Counts">What has become of the records that all instances have read.</param>
+/// <param name="Partitions">The partitions that this instance processes.</param>
+internal sealed record Standing(
+    Rank[] Top, long Window, Dictionary<int, long> Offsets, Dictionary<int, Read> Reads, Counts Counts, IReadOnlyList<int> Partitions);
 
 internal readonly record struct Read(long First, long Count);
 
-internal record struct Counts(long Read, long Repeated, long Late, long TooOld);
+internal readonly record struct Counts(long Read, long Repeated, long Late, long TooOld)
+{
+    public Counts Add(Counts more) => new(Read + more.Read, Repeated + more.Repeated, Late + more.Late, TooOld + more.TooOld);
+}

@@ -1,11 +1,18 @@
 using Ranking;
 using Samples;
 using Sluice;
+using Sluice.Streams;
 
 await using Sample sample = await Sample.StartAsync(args);
 WebApplicationBuilder builder = sample.Builder;
 builder.AddSluice()
     .AddTopic(Order.Topic, partitions: 6, configs: static topic => topic["cleanup.policy"] = "compact,delete")
+    .AddTopic(Tally.Topic, partitions: 1, configs: static topic =>
+    {
+        topic["cleanup.policy"] = "compact";
+        topic["segment.bytes"] = "4000000"; // Each start reads the whole topic, and the active segment is never compacted.
+    })
+    .AddTable<int, Tally>(Tally.Topic)
     .AddProducer<string, Order>(configure: static config =>
     {
         // If the buffer is full or the broker is away, callers are soon told to try again.
@@ -15,12 +22,14 @@ builder.AddSluice()
     });
 
 WebApplication app = builder.Build();
-var board = new Scoreboard(TimeProvider.System);
 
-// The scores are only in memory. So each process has a new group, which gets all partitions and starts at the oldest order that may count.
-app.MapTopic(Order.Topic, (ConsumeBatch<string, Order> orders) => board.Apply(orders))
-    .WithGroup($"ranking-{Guid.NewGuid():N}")
-    .Configure(static listener => listener.Consumer.Set("auto.offset.reset", $"by_duration:PT{Scoreboard.ReplaySeconds}S"));
+// The instances divide the partitions of the orders among them. Each of them reads all tallies, so each can serve the ranking.
+IStreamsApplication counting = app.MapStreams("ranking", Counting.Define, options =>
+{
+    options.StateDirectory = sample.StateDirectory;
+    options.Consumer.SessionTimeoutMs = 6000; // how long the partitions of a killed instance wait
+});
+var board = new Scoreboard(app.Services.GetRequiredService<ITable<int, Tally>>(), counting, TimeProvider.System);
 
 app.MapGet("/ranking", board.GetStanding);
 app.MapPut("/orders/{id:maxlength(64)}", static async (string id, Order order, IProducer<string, Order> orders, HttpResponse response) =>

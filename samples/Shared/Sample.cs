@@ -33,6 +33,9 @@ public sealed class Sample : IAsyncDisposable
     /// <summary>The usual builder, with the broker's address in <c>ConnectionStrings:kafka</c>.</summary>
     public WebApplicationBuilder Builder { get; }
 
+    /// <summary>Where a streams application keeps the local copies of its state.</summary>
+    public string StateDirectory => Path.Combine(_directory, "state");
+
     public bool UsesPostgreSql => Builder.Configuration["postgres"] is not null;
 
     /// <summary>The database that <c>--postgres</c> names, or else a file of SQLite.</summary>

@@ -18,11 +18,11 @@ internal sealed class RankingWorkload() : Workload(perSecond: 1000, connections:
 
         // Orders fade, and mistakes fade with them. So only catching up is waited for: a wrong ranking is no assertion to try again.
         using var http = new HttpClient { Timeout = Eventually.Patience };
+        List<int> processed = [];
         foreach (Uri server in servers)
         {
             Standing standing = (await http.GetFromJsonAsync<Standing>(new Uri(server, "/ranking")))!;
-            AssertNone("orders that count and were not read", log
-                .Where(record => GetPoints(record.Value, standing.Window) > 0)
+            AssertNone("orders that were not read", log
                 .Where(record => record.Offset >= standing.Offsets.GetValueOrDefault(record.Partition)).Select(static one => one.Key));
             Assert.All(standing.Offsets, next => Assert.True(next.Value <= log.Count(record => record.Partition == next.Key)));
             Rank[] expected =
@@ -34,7 +34,11 @@ internal sealed class RankingWorkload() : Workload(perSecond: 1000, connections:
             if (!expected.SequenceEqual(standing.Top))
                 throw new InvalidDataException($"The log gives {string.Join(' ', expected)}, but not {string.Join(' ', standing.Top)}.");
             if (SampleCampaign.IsWanted) Assert.NotEmpty(expected);
+            Assert.Equal(standing.Offsets.Values.Sum(), standing.Counts["read"]); // This count doesn't fade.
+            Assert.NotEmpty(standing.Partitions);
+            processed.AddRange(standing.Partitions);
         }
+        Assert.Equal(Enumerable.Range(0, 6), processed.Order());
         return $"{log.Count:N0} records of {orders.Length:N0} orders give the ranking of {servers.Length} instances";
     }
 
@@ -55,5 +59,6 @@ internal sealed class RankingWorkload() : Workload(perSecond: 1000, connections:
 
     private readonly record struct Rank(string Product, long Score);
 
-    private sealed record Standing(Rank[] Top, long Window, Dictionary<int, long> Offsets);
+    private sealed record Standing(
+        Rank[] Top, long Window, Dictionary<int, long> Offsets, Dictionary<string, long> Counts, int[] Partitions);
 }

@@ -61,6 +61,6 @@ public sealed class SampleTests
         Verdict verdict = (await http.GetFromJsonAsync<Verdict>("/sample/check"))!;
         Assert.False(verdict.Holds);
         Assert.Matches(@"place 1 is Teapot with \d+ points, but the log gives nothing", verdict.Text);
-        Assert.Matches($"partition {sent.Partition}, the listener got 1 of the offsets 0 to 0, and the log has none", verdict.Text);
+        Assert.Matches($"partition {sent.Partition}, the tally has 1 of the offsets 0 to 0, and the log has none", verdict.Text);
     }
 }
