@@ -212,10 +212,16 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     /// <inheritdoc/>
     public void Read(ref WireReader reader, short version) => throw new NotSupportedException("A produce operation only writes responses.");
 
+    /// <summary>
+    /// A leader without its lease may have been replaced. Followers that read the object store are always a round behind, which each
+    /// election would lose. With too few in-sync replicas, the wait would never end.
+    /// </summary>
+    private static bool TreatsAcks1AsAll(Partition partition, in AppendOutcome outcome) =>
+        outcome.HasEnoughInSync && (!outcome.HasLease || partition.Rules.Log.ReplicatesThroughStore);
+
     private void WaitIfNeeded(int slotIndex, Partition partition, long endOffset, in AppendOutcome outcome)
     {
-        // Without its lease, a leader treats acks=1 like acks=all. With too few in-sync replicas, that wait would never end.
-        bool needsFollowers = Acks == -1 || (Acks == 1 && !outcome.HasLease && outcome.HasEnoughInSync);
+        bool needsFollowers = Acks == -1 || (Acks == 1 && TreatsAcks1AsAll(partition, outcome));
         bool needsCommit = needsFollowers && outcome.HighWatermark < endOffset;
         bool needsFlush = Acks != 0 && outcome.FlushIsDue && outcome.FlushedEnd < endOffset;
         if (outcome.FlushIsDue || outcome.HasRolled) (_flushes ??= pool.CreateFlushRequests()).Add(partition);

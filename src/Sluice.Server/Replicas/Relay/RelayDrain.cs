@@ -6,7 +6,7 @@ namespace Sluice.Server.Replicas.Relay;
 
 /// <summary>
 /// The first step of a clean shutdown: records bypass the store, and followers finish their downloads. The later steps give followers only
-/// moments, so the next leader would lack the last round of records with <c>acks=1</c>. Producers go on meanwhile.
+/// moments, so the next leader would lack the last round of records with <c>acks=0</c>. Producers go on meanwhile.
 /// </summary>
 internal sealed class RelayDrain(List<(Partition Partition, long EndOffset)> awaited, Instant deadline, Action onDone) : LaneTimer
 {

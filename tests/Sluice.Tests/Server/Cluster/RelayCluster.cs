@@ -79,12 +79,24 @@ public abstract class RelayCluster
         return Nodes.NowMs - beginMs;
     }
 
+    /// <summary>Writes with acks=0, and returns when node 1 has the batch.</summary>
+    private protected void Append(int index = 0, byte[]? batch = null)
+    {
+        long endOffset = Replica(1, index)!.Log!.LogEndOffset;
+        Client.Send(ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", index, batch ?? Batch, acks: 0));
+        RunUntil(() =>
+        {
+            Client.Pump();
+            return Replica(1, index)!.Log!.LogEndOffset > endOffset;
+        });
+    }
+
     /// <summary>Writes without waiting for the followers, so that they are never at the end of the log.</summary>
     private protected void WriteSteadily(int milliseconds)
     {
         for (long endMs = Nodes.NowMs + milliseconds; Nodes.NowMs < endMs; RunFor(50))
         {
-            for (int i = 0; i < Partitions; i++) Write(index: i, acks: 1);
+            for (int i = 0; i < Partitions; i++) Append(index: i);
         }
     }
 

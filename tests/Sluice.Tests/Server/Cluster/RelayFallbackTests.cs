@@ -43,7 +43,7 @@ public sealed class RelayFallbackTests : RelayCluster
     {
         Start();
         Hang(2, "relay-reader");
-        Write(acks: 1);
+        Append();
         RunUntil(() => Replica(3)!.Log!.LogEndOffset == 1);
         Store.Objects.Values.Single()[position] ^= 1;
         Node(2).Process!.Held = null;
@@ -60,7 +60,7 @@ public sealed class RelayFallbackTests : RelayCluster
     {
         Start();
         Hang(id, lanes);
-        Write(acks: 1);
+        Append();
         for (int i = 0; i < 40; i++)
         {
             Assert.InRange(Write("plain"), 0, 50);
@@ -73,6 +73,20 @@ public sealed class RelayFallbackTests : RelayCluster
         Assert.Equal(id == 1 ? 0 : 2, Counters(3)[RelayCall.Get]);
         AssertEqualReplicas();
         AssertIsrNeverChanged();
+    }
+
+    [Fact]
+    public void A_node_stops_although_its_store_hangs()
+    {
+        Start();
+        Hang(1, "relay-");
+        Append();
+        RunFor(400);
+
+        Node(1).BeginStop();
+
+        RunUntil(() => Node(1).HasStopped);
+        Assert.Equal(1, Replica(2)!.Log!.LogEndOffset);
     }
 
     [Fact]
@@ -114,7 +128,7 @@ public sealed class RelayFallbackTests : RelayCluster
         Write();
         Hang(2, "relay-reader");
         Hang(3, "relay-reader");
-        Write(acks: 1, batch: Batches.Of($"lost{Value}"));
+        Append(batch: Batches.Of($"lost{Value}"));
         RunFor(500);
         Node(1).Kill();
         RunUntil(() => Replica(2)!.Leader is not null);
@@ -139,7 +153,7 @@ public sealed class RelayFallbackTests : RelayCluster
         byte[] large = Batches.Of(new string('x', 900_000));
         for (int i = 0; i < 6; i++)
         {
-            Write(acks: 1, batch: large);
+            Append(batch: large);
             RunFor(250);
         }
         Assert.Equal(4 << 20, UsedBytes());

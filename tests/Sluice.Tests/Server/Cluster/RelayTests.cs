@@ -32,7 +32,7 @@ public sealed class RelayTests : RelayCluster
     {
         Start();
         Hang(2, "relay-reader");
-        Write(acks: 1);
+        Append();
         RunFor(500);
 
         Assert.Equal(ErrorCode.None, Client.AlterTopic("t", (RelayTopics.Setting, "false")));
@@ -70,7 +70,7 @@ public sealed class RelayTests : RelayCluster
         Start();
         byte[] large = Batches.Of(new string('x', 900_000));
         Hang(1, "relay");
-        for (int i = 0; i < 12; i++) Write(acks: 1, batch: large);
+        for (int i = 0; i < 12; i++) Append(batch: large);
         Node(1).Process!.Held = null;
 
         AssertEqualReplicas();
@@ -109,7 +109,7 @@ public sealed class RelayTests : RelayCluster
         Assert.Equal(ErrorCode.None, Client.Ask(slow.Produce("t", 0, 0, Value)));
         Assert.Equal(ErrorCode.None, Client.Ask(quick.Produce("plain", 0, 0, "a")));
         Hang(1, "relay-writer");
-        Write(acks: 1);
+        Append();
 
         Assert.Equal(ErrorCode.None, coordinator.Ask(slow.End(isCommit: true)));
         RunFor(100);
@@ -125,9 +125,9 @@ public sealed class RelayTests : RelayCluster
     {
         Start();
         Hang(2, "relay-reader");
-        Write(acks: 1);
+        Append();
         RunFor(400);
-        Write(acks: 1);
+        Append();
 
         Node(1).BeginStop();
         RunUntil(() => Replica(2)!.Leader is not null);
@@ -136,11 +136,35 @@ public sealed class RelayTests : RelayCluster
     }
 
     [Fact]
+    public void A_planned_change_of_the_leader_loses_no_record_that_was_acknowledged_with_acks_1()
+    {
+        Start();
+        Write();
+        Write(acks: 1);
+
+        var move = new AlterPartitionReassignmentsRequest { TimeoutMs = 30_000 };
+        move.Topics.Add(new() { Name = "t", Partitions = [new() { PartitionIndex = 0, Replicas = [2, 1, 3] }] });
+        Client.Call<AlterPartitionReassignmentsResponse>(ApiKey.AlterPartitionReassignments, 0, move);
+        Client.Call<ElectLeadersResponse>(ApiKey.ElectLeaders, 2, new ElectLeadersRequest { TopicPartitions = null, TimeoutMs = 30_000 });
+        RunUntil(() => Replica(2)!.Leader is not null);
+
+        Assert.Equal(2, Replica(2)!.Log!.LogEndOffset);
+    }
+
+    [Fact]
+    public void Acks_1_does_not_wait_for_the_followers_of_other_topics()
+    {
+        Start();
+        Hang(3, "");
+        Assert.InRange(Write("plain", acks: 1), 0, 50);
+    }
+
+    [Fact]
     public void With_flushing_a_follower_confirms_records_from_the_store_only_after_its_flush()
     {
         Start(settings: ("sluice.log.flush.before.ack", "true"));
         Hang(2, "flusher");
-        Write(acks: 1);
+        Append();
         RunFor(700);
         Assert.Equal((1, 0), (Replica(2)!.Log!.LogEndOffset, Replica(1)!.Log!.HighWatermark));
 
