@@ -11,6 +11,7 @@ internal sealed class RelayTrack(RelayLimits limits, long endOffset, long append
     private readonly List<Piece> _pieces = []; // without gaps, up to EndOffset
     private long _appendedBytes = appendedBytes;
     private Instant _roundAt = startedAt;
+    private long _askedOffset; // the highest
     private Instant? _unaskedSince;
 
     /// <summary>The records from here on wait for the next round.</summary>
@@ -27,7 +28,6 @@ internal sealed class RelayTrack(RelayLimits limits, long endOffset, long append
         _pieces.RemoveRange(0, old);
         long bytes = appendedBytes - _appendedBytes;
         (_appendedBytes, _roundAt) = (appendedBytes, now);
-        if (bytes > 0) _unaskedSince ??= now;
         return bytes;
     }
 
@@ -37,13 +37,16 @@ internal sealed class RelayTrack(RelayLimits limits, long endOffset, long append
         Check.That(endOffset > EndOffset, "a piece has records");
         _pieces.Add(new Piece(EndOffset, endOffset, outcome, pointer));
         EndOffset = endOffset;
+
+        // Nobody asks again for what has gone directly before its round, such as a marker.
+        if (endOffset > _askedOffset) _unaskedSince ??= outcome.BegunAt;
     }
 
     /// <summary>Decides for a follower whose log ends at an offset. Each wait has a deadline here, whichever lane may hang.</summary>
     /// <returns>The route, and the offset at which records in the response must end, because the next ones may be in the store.</returns>
     public (RelayRoute Route, long UpperOffset) Choose(long offset, Instant now)
     {
-        _unaskedSince = null;
+        (_askedOffset, _unaskedSince) = (Math.Max(_askedOffset, offset), null);
         if (IsRoundOverdue(now)) return (RelayRoute.Busy, long.MaxValue);
         if (offset >= EndOffset) return (RelayRoute.Wait, long.MaxValue);
         int index = IndexOf(offset);

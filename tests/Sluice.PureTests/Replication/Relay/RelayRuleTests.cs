@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Replication.Isr;
 using Sluice.Replication.Relay;
 using Xunit;
 
@@ -39,7 +40,8 @@ public sealed class RelayRuleTests
     public void Uploads_end_when_no_follower_asks_for_them()
     {
         RelayTrack track = CreateTrack();
-        track.BeginRound(appendedBytes: 1, At(3_000));
+        track.Choose(60, At(2_000));
+        track.Add(70, new RelayOutcome(At(3_000), RelayRoute.Store), pointer: default);
         track.BeginRound(appendedBytes: 2, At(5_000));
         Assert.Equal((false, true), (track.IsAbandoned(At(7_000)), track.IsAbandoned(At(7_001))));
 
@@ -84,6 +86,24 @@ public sealed class RelayRuleTests
     [InlineData("0_1.batches", false)]
     public void A_broker_deletes_its_own_objects_first_and_never_those_of_strangers(string name, bool isDeleted) =>
         Assert.Equal(isDeleted, RelayObjectName.Parse(name) is { } parsed && Limits.IsExpired(parsed, nodeId: 1, nowMs: 1_000_000));
+
+    /// <summary>The leader appends ten records a second, and the follower fetches once a second, from 2 s behind.</summary>
+    [Theory]
+    [InlineData(false, 10, 0)] // as in Apache Kafka
+    [InlineData(true, 10, 8_000)]
+    [InlineData(true, 1, 0)]
+    public void Only_a_delayed_follower_counts_as_caught_up_to_an_older_fetch(bool isDelayed, int copiedPerSecond, int caughtUpMs)
+    {
+        var follower = new FollowerState(2);
+        follower.Restart(inSync: true, At(0));
+        for (int second = 0; second <= 10; second++)
+        {
+            var fetch = new ReplicaFetch(2, 1, second * copiedPerSecond, 0, true) { IsDelayed = isDelayed };
+            follower.OnFetch(fetch, leaderEnd: 20 + (second * 10), At(second * 1_000));
+        }
+
+        Assert.Equal(At(caughtUpMs), follower.LastCaughtUp);
+    }
 
     private static Instant At(int milliseconds) => default(Instant).PlusMs(milliseconds);
 

@@ -160,6 +160,22 @@ public sealed class RelayTests : RelayCluster
     }
 
     [Fact]
+    public void A_partition_that_rests_after_a_transaction_goes_on_using_the_store()
+    {
+        Start();
+        CreateTopic("__transaction_state", asksForStore: false, partitions: 1);
+        TransactionRequests producer = Client.InitTransactions();
+        Assert.Equal(ErrorCode.None, Client.Ask(producer.Produce("t", 0, 0, Value)));
+        Assert.Equal(ErrorCode.None, Client.Ask(producer.End(isCommit: true)));
+        for (int i = 0; i < 5; i++) Write(index: 1, batch: Batches.Of("a")); // these responses make it idle before the next round
+        RunFor(6_000);
+
+        Write();
+
+        Assert.Equal(0, Sent(RelayRoute.Behind));
+    }
+
+    [Fact]
     public void With_flushing_a_follower_confirms_records_from_the_store_only_after_its_flush()
     {
         Start(settings: ("sluice.log.flush.before.ack", "true"));
