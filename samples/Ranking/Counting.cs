@@ -30,7 +30,8 @@ internal static class Counting
         // An order belongs to the window in which it was completed, however late it arrives.
         long age = order is null ? 0 : Scoreboard.GetWindow(known.Now) - Scoreboard.GetWindow(order.CompletedAt);
         bool isTooOld = age >= Scoreboard.Windows;
-        var counts = new Counts(Read: 1, Repeated: known.HasValue ? 1 : 0, Late: age > 1 && !isTooOld ? 1 : 0, TooOld: isTooOld ? 1 : 0);
+        bool isLate = !isTooOld && known.Time - order?.CompletedAt > TimeSpan.FromSeconds(Scoreboard.WindowSeconds);
+        var counts = new Counts(Read: 1, Repeated: known.HasValue ? 1 : 0, Late: isLate ? 1 : 0, TooOld: isTooOld ? 1 : 0);
         TopicPartitionOffset record = known.Origin!.Value;
         var change = new Tally(record.Partition, record.Offset.Value, record.Offset.Value + 1, counts, []);
 

@@ -17,7 +17,7 @@ clean_up() {
 trap clean_up EXIT
 
 ask() { curl --silent --fail --max-time 600 --noproxy '*' -X "$1" "$address/sample/$2"; }
-holds() { ask GET check | grep '"holds":true'; }
+holds() { ask GET check | grep '"holds":true' | grep -v '"The 0 '; } # A check of nothing holds too.
 
 await() {
   local until=$((SECONDS + 600))

@@ -38,7 +38,7 @@ internal static class Program
         }
         catch (Exception failure)
         {
-            Console.WriteLine($"FAILED: {failure}\nlogs: {string.Join(' ', cluster.KeepFiles())}, and instance.txt beside them");
+            Console.WriteLine($"\nFAILED: {failure}\nlogs: {string.Join(' ', cluster.KeepFiles())}, and instance.txt beside them");
             return 1;
         }
         finally
