@@ -64,6 +64,12 @@ internal sealed class CommittedStore(StoreDescription description, int partition
         lock (_lock) return Filter(Engine.ReadAll(), Math.Max(from, ExpiredBefore), to);
     }
 
+    /// <summary>Returns the time before which entries have expired, or a negative number. Any thread may call it.</summary>
+    public long ReadExpiredBefore()
+    {
+        lock (_lock) return ExpiredBefore;
+    }
+
     public void Commit(ChangeBuffer changes, long offset, long writtenAtMs)
     {
         lock (_lock)

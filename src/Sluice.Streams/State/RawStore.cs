@@ -87,7 +87,8 @@ internal sealed class RawStore
             foreach (ref readonly Cell cell in row.Cells)
             {
                 ChangelogFormat.Write(kind, new EntryId(row.Key, cell.Time, cell.Tag), _changelogKey);
-                writer.Write(Committed.Partition, _changelogKey.AsMemory(0, length), cell.Value, cell.Timestamp);
+                long timestamp = ChangelogPurge.TimestampOf(cell, Committed.Description);
+                writer.Write(Committed.Partition, _changelogKey.AsMemory(0, length), cell.Value, timestamp);
             }
         }
     }

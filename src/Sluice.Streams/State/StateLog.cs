@@ -36,6 +36,6 @@ internal static partial class StateLog
     [LoggerMessage(9449, LogLevel.Warning, "A table has left out {Record}, and {Count} records in all. {Reason}")]
     public static partial void TableRecordIsLeftOut(this ILogger log, TopicPartitionOffset record, long count, string reason);
 
-    [LoggerMessage(9450, LogLevel.Information, "The start waits for a table. {Status}")]
+    [LoggerMessage(9451, LogLevel.Information, "The start waits for a table. {Status}")]
     public static partial void StartWaitsForTable(this ILogger log, string? status);
 }

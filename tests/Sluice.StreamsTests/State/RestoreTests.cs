@@ -141,8 +141,31 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Contains("give it a new name", refusal.Message, StringComparison.Ordinal);
     }
 
-    private Task CreateChangelogAsync() =>
-        _client.Admin.CreateTopicAsync(Changelog, 1, configs: new Dictionary<string, string> { ["cleanup.policy"] = "compact,delete" });
+    [Fact]
+    public async Task Purging_deletes_what_has_expired_a_day_ago_but_no_open_session_with_an_old_timestamp()
+    {
+        const long Day = TimeSpan.MillisecondsPerDay;
+        _local.Description = new StoreDescription("s", StoreKind.Session) { RetentionMs = Day };
+        await RestartAsync();
+        _local.Store.Put("expired", "1", timestamp: (8 * Day) - 1, time: (8 * Day) - 1);
+        _local.Store.Put("long", "1", timestamp: Day, time: 9 * Day);
+        _local.Store.Put("new", "1", timestamp: 10 * Day, time: 10 * Day);
+        _local.Commit();
+        await using var producer = _client.CreateProducer<byte[], byte[]>();
+        List<long> starts = [];
+
+        foreach (ConsumeResult<byte[], byte[]> change in _local.Changelog)
+        {
+            await producer.ProduceAsync(new(Changelog, change.Key!, change.Value!) { Timestamp = change.Timestamp.Utc });
+            await new ChangelogPurge(_client.Admin).RunAsync([_local.Committed], default);
+            starts.Add((await _client.Admin.ListOffsetsAsync([new(Changelog, 0)], OffsetSpec.Earliest))[0].EnsureSuccess().Offset.Value);
+        }
+
+        Assert.Equal([0, 1, 1], starts); // The first search finds nothing.
+    }
+
+    private Task CreateChangelogAsync() => _client.Admin.CreateTopicAsync(
+        Changelog, 1, configs: new StoreDescription("s", StoreKind.Window) { RetentionMs = 1 }.ChangelogSettings());
 
     private async Task<(long Restored, string Content)> RestartAsync()
     {

@@ -27,9 +27,9 @@ public sealed class StoreTests
 
     [Theory]
     [InlineData("KeyValue", null, "compact", null)]
-    [InlineData("Window", 15_000L, "compact,delete", "86415000")]
-    [InlineData("JoinBuffer", 15_000L, "delete", "86415000")]
-    public void Changelogs_have_the_settings_of_Java(string kind, long? retentionMs, string policy, string? topicRetention)
+    [InlineData("Window", 15_000L, "compact,delete", "-1")]
+    [InlineData("JoinBuffer", 15_000L, "delete", "-1")]
+    public void Changelogs_have_the_policies_of_Java_and_never_expire(string kind, long? retentionMs, string policy, string? topicRetention)
     {
         var settings = new StoreDescription("s", Enum.Parse<StoreKind>(kind)) { RetentionMs = retentionMs }.ChangelogSettings();
 
