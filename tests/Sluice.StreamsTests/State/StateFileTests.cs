@@ -155,6 +155,24 @@ public sealed class StateFileTests
         Assert.Throws<KafkaException>(() => StateFolder.Open(tooLong, root.Path, null, TimeProvider.System, warnings));
     }
 
+    [Fact]
+    public void A_snapshot_keeps_the_bytes_of_version_1_and_another_version_is_not_read()
+    {
+        using var folder = new TemporaryDirectory();
+        string path = Path.Combine(folder.Path, "snapshot");
+        var store = new StoreDescription("s", StoreKind.Session) { RetentionMs = 9 };
+        byte[] checkpoint = new Checkpoint(new ChangelogPosition(new Uuid(3, 4), 5, 6, 7), 8).ToBytes(store);
+
+        SnapshotFile.Write(path, checkpoint, [new RawEntry([0xAA], new Cell(8, 2, 3, [0xBB]))]);
+        Assert.Equal(
+            "0102" + "00000000000000030000000000000004"
+                + "05000000000000000600000000000000070000000000000008000000000000000900000000000000" + "01" + "01AA08020301BB",
+            Convert.ToHexString(File.ReadAllBytes(path).AsSpan(sizeof(ulong))));
+
+        SnapshotFile.Write(path, [2, .. checkpoint[1..]], []);
+        Assert.Throws<InvalidDataException>(() => SnapshotFile.Read(path, store, new EntryMap(isTimeOrdered: false)));
+    }
+
     private static async Task<LocalStore> FillAsync(bool isSqlite, int entries, long? retentionMs = null)
     {
         var local = new LocalStore(isSqlite, new("s", StoreKind.Window) { IsTimeOrdered = true, RetentionMs = retentionMs });
