@@ -1,4 +1,3 @@
-using System.Globalization;
 using Sluice.Hosting.Listeners;
 using Sluice.Streams.State;
 using Sluice.Streams.Topologies;
@@ -61,12 +60,9 @@ internal sealed class InternalTopics(StreamsContext context)
         // To remove fewer records than planned loses nothing.
         Cleanup => has.Split(',', StringSplitOptions.TrimEntries).All(needs.Split(',').Contains),
         TimestampType => has == needs,
-        Retention => ToMs(has) >= ToMs(needs) - TimeSpan.MillisecondsPerDay, // The day is only a margin.
+        Retention or "retention.bytes" => has.StartsWith('-') || has == $"{long.MaxValue}",
         _ => true,
     };
-
-    private static long ToMs(string retention) =>
-        long.TryParse(retention, CultureInfo.InvariantCulture, out long ms) && ms >= 0 ? ms : long.MaxValue;
 
     private async Task<Dictionary<string, TopicDescription>> DescribeAsync(CancellationToken cancellationToken)
     {

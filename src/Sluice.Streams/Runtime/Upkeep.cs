@@ -2,13 +2,14 @@ using Sluice.Streams.State;
 
 namespace Sluice.Streams.Runtime;
 
-/// <summary>What is done now and then beside the loop: verify the topics, purge repartition topics, and remove unused state.</summary>
+/// <summary>What is done now and then beside the loop: verify the topics, purge internal topics, and remove unused state.</summary>
 internal sealed class Upkeep(StreamsContext context, InternalTopics topics, StateFolder folder, TaskSet tasks)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<TopicPartition, long> _purged = [];
+    private readonly ChangelogPurge _changelogs = new(context.Client.Admin);
     private TimeSpan _endedAt = context.Now;
     private bool _isUrgent;
 
@@ -38,10 +39,11 @@ internal sealed class Upkeep(StreamsContext context, InternalTopics topics, Stat
             .. tasks.All.SelectMany(static task => task.Run?.Feeds ?? [])
                 .Select(static feed => new TopicPartitionOffset(feed.Id.Topic, feed.Id.Partition, feed.Committed)),
         ];
-        Round = Task.Run(() => RunAsync(committed, stopping), stopping);
+        CommittedStore[] stores = [.. tasks.All.Where(static task => task.Run is not null).SelectMany(static task => task.State.Stores)];
+        Round = Task.Run(() => RunAsync(committed, stores, stopping), stopping);
     }
 
-    private async Task RunAsync(TopicPartitionOffset[] committed, CancellationToken stopping)
+    private async Task RunAsync(TopicPartitionOffset[] committed, CommittedStore[] stores, CancellationToken stopping)
     {
         if (context.Assignor.Orders is not null) folder.RemoveUnused();
         bool isVerified = false;
@@ -56,11 +58,12 @@ internal sealed class Upkeep(StreamsContext context, InternalTopics topics, Stat
             foreach (var end in ends) end.EnsureSuccess();
             isVerified = true;
             await PurgeAsync(committed, stopping).ConfigureAwait(false);
+            await _changelogs.RunAsync(stores, stopping).ConfigureAwait(false);
             Problem = null;
         }
         catch (KafkaException failure) when (failure is not StreamsFailedException)
         {
-            Problem = isVerified ? "purge its repartition topics" : "reach all its topics";
+            Problem = isVerified ? "purge its internal topics" : "reach all its topics";
             context.OnTrouble(Problem, failure);
             if (!isVerified) Hurry();
         }
