@@ -10,6 +10,7 @@ internal sealed record RepartitionTopic(string Name, int? Partitions, IReadOnlyS
     {
         ["cleanup.policy"] = "delete",
         ["retention.ms"] = "-1",
+        ["retention.bytes"] = "-1",
         ["segment.bytes"] = "52428800",
         ["message.timestamp.type"] = "CreateTime",
     };
