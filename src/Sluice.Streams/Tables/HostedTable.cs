@@ -98,7 +98,7 @@ internal sealed class HostedTable<TKey, TValue>(string topic, KafkaClient client
         if (reading is null || reading.Content != _shown)
         {
             problem ??= reading?.Reader.Remaining is { } remaining
-                ? $"{remaining} offsets are left. An open transaction among them has to end first."
+                ? $"{remaining} offsets are left. If a transaction among them is open, it has to end first."
                 : "The cluster has not responded yet.";
             return (HealthStatus.Unhealthy, $"The table {topic} is loading. {problem}");
         }
