@@ -14,6 +14,12 @@ public sealed partial class StreamsOptions
     /// <summary>How long results are collected for one transaction. Readers and queries see them after it.</summary>
     public TimeSpan CommitInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>
+    /// How long records wait for a partition that makes no progress, if their results meet in windows, joins or timers after a repartition.
+    /// With zero, tasks never wait for each other, and a backlog can become late.
+    /// </summary>
+    public TimeSpan PaceTimeout { get; set; } = TimeSpan.FromMinutes(1);
+
     /// <summary>How many other instances keep a copy of each task's state, so that they can take over without a restore.</summary>
     public int Standbys { get; set; }
 

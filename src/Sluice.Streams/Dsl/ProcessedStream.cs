@@ -21,6 +21,7 @@ public sealed class ProcessedStream<TKey, TState, TResult> : KStream<TKey, TResu
         if (_plan.OnTimer is not null) throw new InvalidOperationException($"The step {_plan.Name} can have only one OnTimer.");
         Flow.Graph.AddStore(Flow.Step, new(_plan.TimerStore, StoreKind.Window) { IsTimeOrdered = true });
         Flow.Graph.AddStore(Flow.Step, new(_plan.ClockTimerStore, StoreKind.Window) { IsTimeOrdered = true });
+        Flow.Step.Closing = new(GraceMs: 0);
         _plan.OnTimer = handler;
         return this;
     }

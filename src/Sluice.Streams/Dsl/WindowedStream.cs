@@ -47,6 +47,7 @@ public sealed class WindowedStream<TKey, TValue>
             outlet.Find = aggregate.Find;
             return aggregate.Receive;
         }, _windows.Layout);
+        step.Closing = new(_windows.GraceMs, _windows.SizeMs, _windows.AdvanceMs);
         if (_windows.Kind != WindowKind.Session) _flow.Graph.WindowSizesMs[name] = _windows.SizeMs;
         return new(new(step, _windows.KeySerde(_flow.Keys), fold.Serde), name, _windows, _flow.Keys);
     }

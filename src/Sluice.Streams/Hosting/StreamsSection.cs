@@ -18,6 +18,7 @@ internal static class StreamsSection
     {
         ["StateDirectory"] = static (options, text) => options.StateDirectory = text,
         ["CommitInterval"] = static (options, text) => options.CommitInterval = ToDuration(text),
+        ["PaceTimeout"] = static (options, text) => options.PaceTimeout = ToDuration(text),
         ["Standbys"] = static (options, text) => options.Standbys = ToNumber(text),
         ["Endpoint"] = static (options, text) => options.Endpoint = text,
         ["ReplicationFactor"] = static (options, text) => options.ReplicationFactor = short.CreateSaturating(ToNumber(text)),
@@ -80,6 +81,7 @@ internal static class StreamsSection
     {
         RetryOptions retry = options.Retry;
         if (!IsUsable(options.CommitInterval)) yield return "CommitInterval must be between 0 ms and 49 days.";
+        if (!IsUsable(options.PaceTimeout)) yield return "PaceTimeout must be between 0 ms and 49 days.";
         if (options.Standbys < 0) yield return $"Standbys is {options.Standbys}, but must be at least 0.";
         if (options.ReplicationFactor < 1) yield return $"ReplicationFactor is {options.ReplicationFactor}, but must be at least 1.";
         if (options.StateDirectory is "") yield return "StateDirectory is empty. Name a folder, or remove the setting.";

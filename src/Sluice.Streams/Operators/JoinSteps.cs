@@ -27,6 +27,7 @@ internal static class JoinSteps
         StepGraph graph = left.Graph;
         var step = graph.Add<TKey, Joined<TLeft, TRight>>(
             [left.Step, right.Step], (task, outlet) => _ = new StreamJoin<TKey, TLeft, TRight>(task, rule, left, right, outlet));
+        step.Closing = new(rule.GraceMs);
         graph.AddStore(step, new(rule.LeftStore, StoreKind.JoinBuffer) { RetentionMs = rule.RetentionMs });
         graph.AddStore(step, new(rule.RightStore, StoreKind.JoinBuffer) { RetentionMs = rule.RetentionMs });
         if (rule.Kind != JoinKind.Inner) graph.AddStore(step, new(rule.UnmatchedStore, StoreKind.Unmatched) { IsTimeOrdered = true });

@@ -35,6 +35,9 @@ internal sealed class InputFeed
     /// <summary>The offsets that are not processed yet, or null before the first fetch.</summary>
     public long? Lag { get; private set; }
 
+    /// <summary>The partition is known to have all offsets before this one.</summary>
+    public long End { get; private set; }
+
     public void Add(ReadOnlySpan<RawResult> records)
     {
         long bytes = _recordBytes * Input.Count;
@@ -53,6 +56,7 @@ internal sealed class InputFeed
     {
         PartitionProgress progress = _consumer.GetProgress(Id)!.Value;
         Input.HasLag = !progress.IsAtEnd;
+        End = Math.Max(progress.End.Value, progress.Position.Value);
 
         // Markers and aborted records count as done. Otherwise, the lag of the group would never reach zero.
         if (Input.Count == 0) Input.NextOffset = Math.Max(Input.NextOffset, progress.Position.Value);

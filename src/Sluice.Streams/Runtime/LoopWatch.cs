@@ -3,7 +3,7 @@ using Sluice.Streams.State;
 namespace Sluice.Streams.Runtime;
 
 /// <summary>Tells other threads how the loop is doing. It takes no lock, so it also answers while a handler hangs.</summary>
-internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Upkeep upkeep, StateFolder folder)
+internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Pacer[] pacers, Upkeep upkeep, StateFolder folder)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
@@ -87,6 +87,8 @@ internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Upkeep up
         if (context.Assignor is { Orders: not null, IsConfirmed: false }) return "The instance has lost contact with its group.";
         if (Array.Find(tasks.All, static task => task.Problem is not null) is { } failed)
             return $"The task {failed.Name} has started again after a failure. The log says why.";
+        if (Array.Exists(pacers, static pacer => pacer.Stall > ProgressInterval))
+            return "Records wait for partitions of other instances, which make no progress.";
         if (upkeep.Problem is { } chore) return $"The application can't {chore}. Its log says why.";
         return context.Tally.FindRecentLoss() ?? folder.Heap.Warning;
     }

@@ -1,5 +1,3 @@
-using Sluice.Streams.Assignment;
-using Sluice.Streams.State;
 using Sluice.Streams.Topologies;
 
 namespace Sluice.Streams.Runtime;
@@ -7,36 +5,34 @@ namespace Sluice.Streams.Runtime;
 /// <summary>
 /// Lets the tasks of a subtopology take their records in the order of time, if these meet in windows after a repartition. Otherwise, with
 /// a backlog of an hour, the first partition would close the windows of that hour, and the records of all others would be late.
+/// Within the instance that order is exact. With <see cref="RemoteTasks"/>, it is as close as the windows need.
 /// </summary>
 internal sealed class Pacer(StreamsContext context, Subtopology part)
 {
-    /// <summary>A task whose partition is offline holds the others up once, for this long. An election is over sooner.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
+    private readonly RemoteTasks _remote = new(context, part, FindDownstream(context.Topology, part));
     private readonly PriorityQueue<TaskRun, long> _ready = new();
 
     /// <summary>The task whose record had its turn last.</summary>
     public StreamTask? Current { get; private set; }
 
-    public static Pacer[] CreateAll(StreamsContext context) =>
-        [.. from part in context.Topology.Subtopologies where IsNeeded(context.Topology, part) select new Pacer(context, part)];
+    /// <summary>True if it waits for other instances with work that is not committed. They may in turn be waiting for that.</summary>
+    public bool HasNews { get; private set; }
 
-    /// <summary>Returns true if state that depends on time comes after a subtopology, however many repartitions lie between.</summary>
-    public static bool IsNeeded(Topology topology, Subtopology part)
-    {
-        HashSet<string> reached = [];
-        foreach (RepartitionTopic topic in topology.RepartitionTopics)
-        {
-            if (topic.Upstream.Overlaps(part.Sources.Select(static source => source.Name).Concat(reached))) reached.Add(topic.Name);
-        }
-        return topology.Subtopologies.Any(reader => reader.Sources.Any(source => reached.Contains(source.Name))
-            && reader.Stores.Any(static store => store.Kind != StoreKind.KeyValue));
-    }
+    /// <summary>For how long the other instances that it waits for have not moved.</summary>
+    public TimeSpan Stall { get; private set; }
+
+    public static Pacer[] CreateAll(StreamsContext context) =>
+        [.. from part in context.Topology.Subtopologies where IsNeeded(context, part) select new Pacer(context, part)];
+
+    public static bool IsNeeded(StreamsContext context, Subtopology part) =>
+        context.Options.PaceTimeout > TimeSpan.Zero && FindDownstream(context.Topology, part).Length > 0;
 
     /// <summary>Works for one time slice, or until a task needs more records. Returns false if there was nothing to do.</summary>
     public async ValueTask<bool> WorkAsync(StreamTask[] tasks, CancellationToken cancellationToken)
     {
         _ready.Clear();
+        _remote.Refresh(tasks);
+        HasNews = false;
         bool mustWait = false;
         foreach (StreamTask task in tasks)
         {
@@ -48,33 +44,48 @@ internal sealed class Pacer(StreamsContext context, Subtopology part)
         bool hasWorked = false;
         while (!mustWait && _ready.TryDequeue(out TaskRun? run, out _))
         {
-            (Current, hasWorked) = (run.Owner, true);
-            if (await run.StepAsync(cancellationToken).ConfigureAwait(false) > 0)
+            if (!_remote.Admit(run, cancellationToken))
             {
-                run.OnWorked();
-                run.Owner.AwaitedSince = null;
+                HasNews = Array.Exists(tasks, task => ReferenceEquals(task.Part, part) && task.Run is { NeedsCommit: true });
+                break;
             }
+            (Current, hasWorked) = (run.Owner, true);
+            if (await run.StepAsync(cancellationToken).ConfigureAwait(false) > 0) run.OnWorked();
             mustWait = run.Output.ShouldYield || !Offer(run.Owner);
         }
+        Stall = context.Now - _remote.StalledSince ?? TimeSpan.Zero;
         return hasWorked;
+    }
+
+    /// <summary>Finds the steps that depend on time and come after a subtopology, however many repartitions lie between.</summary>
+    private static ClosingTimes[] FindDownstream(Topology topology, Subtopology part)
+    {
+        HashSet<string> reached = [];
+        foreach (RepartitionTopic topic in topology.RepartitionTopics)
+        {
+            if (topic.Upstream.Overlaps(part.Sources.Select(static source => source.Name).Concat(reached))) reached.Add(topic.Name);
+        }
+        return
+        [
+            .. topology.Subtopologies.Where(reader => reader.Sources.Any(source => reached.Contains(source.Name)))
+                .SelectMany(static reader => reader.Steps, static (_, step) => step.Closing).OfType<ClosingTimes>(),
+        ];
     }
 
     /// <summary>Queues a task by the time of its next record. Returns false if the others must wait until that is known.</summary>
     private bool Offer(StreamTask task)
     {
         TaskRun? run = task.Run;
-        if (run?.FindNextTime() is { } time)
-        {
-            _ready.Enqueue(run, time);
-            return true;
-        }
-        if (run is { IsAtEnd: true })
-        {
-            task.AwaitedSince = null;
-            return true;
-        }
+        long? next = run?.FindNextTime();
+        if (next is { } time) _ready.Enqueue(run!, run!.NextTime = time);
+        bool isKnown = next is not null || run is { IsAtEnd: true };
+
+        // Another attempt of a blocked task is no progress. The wait for tasks upstream has its own timeout.
+        if ((isKnown || run is { AwaitsUpstream: true }) && !task.IsBlocked) (task.AwaitedSince, task.IsGivenUp) = (null, false);
+        if (isKnown || task.IsGivenUp) return true;
         task.AwaitedSince ??= context.Now;
-        bool restoresMuch = run is null && task.State.Remaining > Placement.AcceptableLag;
-        return restoresMuch || task.IsBlocked || context.Now - task.AwaitedSince > Patience;
+        task.IsGivenUp = context.Now - task.AwaitedSince >= context.Options.PaceTimeout;
+        if (task.IsGivenUp) context.OnPaceTimeout(task.Inputs);
+        return task.IsGivenUp;
     }
 }

@@ -52,4 +52,11 @@ internal static partial class RuntimeLog
 
     [LoggerMessage(9514, LogLevel.Warning, "The application {Application} has not stopped in time. What it has not committed is repeated.")]
     public static partial void StopWasCutShort(this ILogger log, string application);
+
+    [LoggerMessage(
+        9515,
+        LogLevel.Warning,
+        "The application {Application} goes on without {Partitions}, after {Timeout} without progress there. "
+        + "Those records may become late. To wait longer, raise PaceTimeout.")]
+    public static partial void PaceHasTimedOut(this ILogger log, string application, string partitions, TimeSpan timeout);
 }

@@ -46,12 +46,15 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
     /// <summary>Since when its <see cref="Pacer"/> has not known the time of its next record, or null.</summary>
     public TimeSpan? AwaitedSince { get; set; }
 
+    /// <summary>True if that has taken so long that the other tasks go on without it.</summary>
+    public bool IsGivenUp { get; set; }
+
     /// <summary>Makes it active with these inputs, or a standby if there are none.</summary>
     public void Assign(TopicPartition[] inputs)
     {
         if (_cancellation is not null && inputs.SequenceEqual(Inputs)) return;
         consumer.Pause([.. Inputs.Intersect(consumer.Assignment)]);
-        (Inputs, AwaitedSince) = (inputs, null);
+        (Inputs, AwaitedSince, IsGivenUp) = (inputs, null, false);
         OnProgress();
         Begin(TimeSpan.Zero);
     }

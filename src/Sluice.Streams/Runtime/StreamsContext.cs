@@ -45,6 +45,14 @@ internal sealed record StreamsContext(
     /// <summary>The partitioner of librdkafka gives an empty key no partition, but its state needs one.</summary>
     public int FindPartition(ReadOnlySpan<byte> key, int count) => Math.Max(0, KeyPartition.Find(_partitioner, key, count));
 
+    /// <summary>Says that tasks no longer wait for these partitions.</summary>
+    public void OnPaceTimeout(IEnumerable<TopicPartition> partitions)
+    {
+        string names = string.Join(", ", partitions);
+        Tally.OnLateness($"Tasks have stopped waiting for {names}, whose records may become late.");
+        Log.PaceHasTimedOut(Id, names, Options.PaceTimeout);
+    }
+
     /// <summary>Logs a failure after which the instance goes on.</summary>
     public void OnTrouble(string action, Exception failure)
     {

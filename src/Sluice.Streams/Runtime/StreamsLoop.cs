@@ -34,7 +34,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
         Tasks = new TaskSet(context, _consumer, folder);
         _upkeep = new Upkeep(context, topics, folder, Tasks);
         _pacers = Pacer.CreateAll(context);
-        Watch = new LoopWatch(context, Tasks, _upkeep, folder);
+        Watch = new LoopWatch(context, Tasks, _pacers, _upkeep, folder);
     }
 
     public TaskSet Tasks { get; }
@@ -150,7 +150,8 @@ internal sealed class StreamsLoop : IAsyncDisposable
             }
         }
         foreach (StreamTask task in Tasks.All) Array.ForEach(task.Run?.Feeds ?? [], static feed => feed.Throttle());
-        if (_context.Now >= _commitDue || (Watch.IsAwaited && !hasWorked)) await CommitAsync().ConfigureAwait(false);
+        bool isAwaited = (Watch.IsAwaited && !hasWorked) || Array.Exists(_pacers, static pacer => pacer.HasNews);
+        if (_context.Now >= _commitDue || isAwaited) await CommitAsync().ConfigureAwait(false);
         return hasWorked;
     }
 

@@ -6,10 +6,14 @@ namespace Sluice.Streams.Runtime;
 /// <summary>A task from one start to the next. All that it has not committed goes with this object.</summary>
 internal sealed class TaskRun
 {
+    /// <summary>The name under which <see cref="NextTime"/> is committed.</summary>
+    public const string NextTimeMark = "/next";
+
     private readonly StreamsContext _context;
     private readonly TaskCore _core;
     private readonly UpstreamBarrier _barrier;
     private readonly Dictionary<string, long> _lastWritten = []; // by changelog
+    private long _committedNextTime = -1;
     private bool _hasWorked; // since the last commit
 
     public TaskRun(StreamsContext context, RawConsumer consumer, StreamTask task, TaskStart start)
@@ -27,7 +31,7 @@ internal sealed class TaskRun
         ];
         Output.Tally.Counts[Counter.OutOfRange] = start.Deleted;
         _barrier = new UpstreamBarrier(context, Feeds);
-        IsPaced = Pacer.IsNeeded(context.Topology, task.Part);
+        IsPaced = Pacer.IsNeeded(context, task.Part);
         _hasWorked = !start.IsCommitted;
     }
 
@@ -42,7 +46,15 @@ internal sealed class TaskRun
     /// <summary>True if a <see cref="Pacer"/> says when its records have their turn.</summary>
     public bool IsPaced { get; }
 
-    public bool NeedsCommit => _hasWorked || Array.Exists(Feeds, static feed => feed.Input.NextOffset != feed.Committed);
+    /// <summary>The time of the last record that its pacer has seen at the front, or -1. Other instances keep pace with it.</summary>
+    public long NextTime { get; set; } = -1;
+
+    /// <summary>True while it waits for the tasks before a repartition.</summary>
+    public bool AwaitsUpstream => _barrier.IsWaiting;
+
+    public bool NeedsCommit => HasMoved || NextTime != _committedNextTime;
+
+    private bool HasMoved => _hasWorked || Array.Exists(Feeds, static feed => feed.Input.NextOffset != feed.Committed);
 
     /// <summary>True if records wait, for example until another input is known to be at its end.</summary>
     public bool HasRecords => Array.Exists(Feeds, static feed => feed.Input.Count > 0);
@@ -111,17 +123,19 @@ internal sealed class TaskRun
             string changelog = store.Partition.Topic;
             _core.SetMark(changelog, _lastWritten.TryGetValue(changelog, out long last) ? last + 1 : store.Position.Offset);
         }
+        if (IsPaced) _core.SetMark(NextTimeMark, NextTime);
         return Array.ConvertAll(Feeds, feed =>
             new TopicPartitionOffset(feed.Id.Topic, feed.Id.Partition, feed.Input.NextOffset, Metadata: _core.GetMetadata(feed.Input)));
     }
 
     public void OnCommitted()
     {
-        _hasWorked = false;
+        bool hasMoved = HasMoved; // A task whose results are refused can still commit its next time.
+        (_hasWorked, _committedNextTime) = (false, NextTime);
         foreach (InputFeed feed in Feeds) feed.Committed = feed.Input.NextOffset;
         Output.OnCommitted();
         Owner.State.Commit(changelog => _lastWritten[changelog.Topic]);
         Owner.State.Maintain();
-        Owner.OnProgress();
+        if (hasMoved) Owner.OnProgress();
     }
 }

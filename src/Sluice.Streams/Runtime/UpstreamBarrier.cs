@@ -8,14 +8,13 @@ namespace Sluice.Streams.Runtime;
 /// </summary>
 internal sealed class UpstreamBarrier
 {
-    /// <summary>The wait ends if the tasks upstream commit nothing for this long.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly StreamsContext _context;
     private readonly InputFeed[] _feeds;
     private readonly InputFeed[] _guarded;
     private readonly RepartitionTopic[] _stages;
+    private readonly HashSet<(TopicPartition, long)> _givenUp = []; // not awaited again while they stay at these offsets
     private long[] _covered = []; // the ends of the feeds when the round began
     private Task<Dictionary<TopicPartition, long>>? _round; // gives the ends up to which the guarded feeds must be read
 
@@ -25,10 +24,13 @@ internal sealed class UpstreamBarrier
 
         // A task that feeds its own input would wait for itself.
         string[] own = Array.ConvertAll(feeds, static feed => feed.Id.Topic);
+        bool waits = feeds.Length > 1 && context.Options.PaceTimeout > TimeSpan.Zero;
         _guarded = Array.FindAll(feeds, feed =>
-            feed.IsInternal && feeds.Length > 1 && !FindStages([feed]).Any(stage => stage.Upstream.Overlaps(own)));
+            waits && feed.IsInternal && !FindStages([feed]).Any(stage => stage.Upstream.Overlaps(own)));
         _stages = FindStages(_guarded);
     }
+
+    public bool IsWaiting => _round is { IsCompleted: false };
 
     /// <summary>Marks the repartition topics as lagging for which records may be on their way. Call it after the feeds' refresh.</summary>
     public void Apply(CancellationToken cancellationToken)
@@ -37,7 +39,7 @@ internal sealed class UpstreamBarrier
         if (_round is { IsCompleted: true } && !CoversWaitingRecords()) _round = null;
         if (_round is null && Array.Exists(_guarded, static feed => feed.Input is { Count: 0, HasLag: false }))
         {
-            _covered = Array.ConvertAll(_feeds, static feed => feed.Input.NextOffset + Math.Max(feed.Lag ?? 0, feed.Input.Count));
+            _covered = Array.ConvertAll(_feeds, static feed => feed.End);
             _round = WaitForUpstreamAsync(cancellationToken);
         }
         Dictionary<TopicPartition, long>? ends = _round is { IsCompleted: true } ? _round.GetAwaiter().GetResult() : null;
@@ -65,7 +67,7 @@ internal sealed class UpstreamBarrier
             return await TaskStart.ListAsync(_context, _guarded.Select(static feed => feed.Id), OffsetSpec.Latest, cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is KafkaException or TimeoutException)
+        catch (KafkaException failure)
         {
             _context.OnTrouble($"wait for the records that are on their way to {_guarded[0].Id}", failure);
             return [];
@@ -75,21 +77,22 @@ internal sealed class UpstreamBarrier
     /// <summary>It asks the group, because the tasks upstream can be on any instance.</summary>
     private async Task WaitForCommitsAsync(RepartitionTopic stage, CancellationToken cancellationToken)
     {
-        IEnumerable<TopicPartition> upstream =
-            from topic in stage.Upstream
-            from number in Enumerable.Range(0, _context.PartitionCounts[topic])
-            select new TopicPartition(topic, number);
-        var ends = await TaskStart.ListAsync(_context, upstream, OffsetSpec.Latest, cancellationToken).ConfigureAwait(false);
-        (long left, TimeSpan movedAt) = (long.MaxValue, _context.Now);
-        while (left > 0)
+        var ends = await GroupProgress.ListEndsAsync(_context, stage.Upstream, cancellationToken).ConfigureAwait(false);
+        (long reached, TimeSpan movedAt) = (0, _context.Now);
+        while (true)
         {
             await Task.Delay(PollInterval, _context.Time, cancellationToken).ConfigureAwait(false);
-            var committed = await _context.Client.Admin.ListGroupOffsetsAsync(_context.Id, ends.Keys, cancellationToken)
-                .ConfigureAwait(false);
-            long leftNow = ends.Values.Sum() - committed.Sum(offset => Math.Min(offset.Offset.Value, ends[offset.TopicPartition]));
-            if (leftNow < left) (left, movedAt) = (leftNow, _context.Now);
-            if (_context.Now - movedAt > Patience)
-                throw new TimeoutException($"The tasks that write {stage.Name} make no progress. The other inputs go on without them.");
+            var committed = await GroupProgress.ListCommittedAsync(_context, ends.Keys, cancellationToken).ConfigureAwait(false);
+            TopicPartition[] behind =
+            [
+                .. ends.Keys.Where(id => committed[id].Offset.Value < ends[id] && !_givenUp.Contains((id, committed[id].Offset.Value))),
+            ];
+            if (behind.Length == 0) return;
+            long reachedNow = ends.Sum(end => Math.Min(end.Value, committed[end.Key].Offset.Value));
+            if (reachedNow > reached) (reached, movedAt) = (reachedNow, _context.Now);
+            if (_context.Now - movedAt < _context.Options.PaceTimeout) continue;
+            _context.OnPaceTimeout(behind);
+            _givenUp.UnionWith(behind.Select(id => (id, committed[id].Offset.Value)));
         }
     }
 }

@@ -14,6 +14,9 @@ internal abstract class Step(StepGraph graph, IReadOnlySet<string> sources)
 
     public List<StoreDescription> Stores { get; } = [];
 
+    /// <summary>Null unless its results depend on stream time.</summary>
+    public ClosingTimes? Closing { get; set; }
+
     public Step[] Parents { get; init; } = [];
 
     /// <summary>True if its results can reach a handler that is awaited, without passing a topic.</summary>

@@ -1,10 +1,15 @@
 using Sluice.Streams;
+using Sluice.Streams.Hosting;
+using Sluice.Streams.Runtime;
 using Xunit;
 
 namespace Sluice.StreamsTests.Runtime;
 
 public sealed class PacingTests : ShopFixture
 {
+    private readonly DateTimeOffset _start = new(DateTime.UtcNow.Date.AddHours(-1));
+    private volatile bool _isStuck;
+
     [Fact]
     public async Task A_backlog_in_several_partitions_passes_a_repartition_without_becoming_late()
     {
@@ -30,10 +35,7 @@ public sealed class PacingTests : ShopFixture
             from topic in (string[])["in", "payments"]
             select new ProducerRecord<string, string>(topic, $"{order}", $"{order}") { Timestamp = start.AddMinutes(order) });
 
-        Instance shop = await StartAsync(streams => streams.From<string, string>("in")
-            .LeftJoin("paid", streams.From<string, string>("payments").SelectKey(order => order), TimeSpan.FromSeconds(10))
-            .Select(pair => pair.HasRight)
-            .To("out"));
+        Instance shop = await StartAsync(JoinPayments);
         await shop.IdleAsync();
         await SendAsync(A, "later, while the other input is quiet");
         await shop.IdleAsync();
@@ -45,14 +47,116 @@ public sealed class PacingTests : ShopFixture
     [Fact]
     public async Task A_blocked_task_does_not_hold_the_others_for_ever()
     {
+        Settings["Kafka:Streams:shop:PaceTimeout"] = "200ms";
         await SendAsync(A, "bad");
         await SendAsync(D, "x");
         Instance shop = await StartAsync(CountValues);
         await UntilAsync(() => shop.Status.Blocked.Count == 1);
         await UntilAsync(() => shop.Status.Processed == 2);
+        AssertLogged("goes on without in");
 
         Assert.Equal(1, (await shop.Counts.GetWindowsAsync("x", null, null, Token).SingleAsync(Token)).Value);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_instance_waits_for_the_backlog_of_another_until_that_recovers_or_is_replaced(bool isReplaced)
+    {
+        Settings["Kafka:Streams:shop:PaceTimeout"] = "600s";
+        (Instance one, Instance two) = await StartWithStuckSecondAsync();
+        await UntilAsync(() => FindInput(one) is { NeedsCommit: false, Feeds: [{ Committed: > 0 }] });
+
+        if (isReplaced) await two.StopAsync();
+        _isStuck = false;
+        await one.IdleAsync();
+        if (!isReplaced) await two.IdleAsync();
+
+        Assert.Equal(0, one.Status.Dropped["late"] + two.Status.Dropped["late"]);
+        Assert.Equal(Enumerable.Repeat(20L, 9), (await ReadAsync<long>("out")).Select(record => record.Value));
+        Assert.DoesNotContain(Log, line => line.Contains("goes on without", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_instance_says_when_it_stops_waiting_for_another()
+    {
+        Settings["Kafka:Streams:shop:PaceTimeout"] = "500ms";
+        (Instance one, _) = await StartWithStuckSecondAsync();
+        await UntilAsync(() => FindInput(one) is { Feeds: [{ Committed: 100 }] });
+
+        AssertLogged("one: The application shop goes on without in");
+        Assert.Matches("stopped waiting", (await one.CheckHealthAsync()).Description);
+    }
+
+    [Fact]
+    public async Task An_idle_partition_of_another_instance_holds_nothing_up()
+    {
+        (Instance one, _) = await StartTwoAsync();
+        await SendSecondsAsync(one.Status.Partitions[0]);
+        await one.IdleAsync();
+
+        Assert.Equal(Enumerable.Repeat(10L, 9), (await ReadAsync<long>("out")).Select(record => record.Value));
+        Assert.DoesNotContain(Log, line => line.Contains("goes on without", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_join_does_not_wait_for_an_open_transaction_before_its_repartition()
+    {
+        await Kafka.Admin.CreateTopicAsync("payments", 1, cancellationToken: Token);
+        await using var stranger = Kafka.CreateProducer<string, string>(new() { TransactionalId = "open", TransactionTimeoutMs = 600_000 });
+        await using var open = await stranger.BeginTransactionAsync(Token);
+        await open.ProduceAsync(new ProducerRecord<string, string>("payments", A, A), Token);
+        await SendAsync(A, "x");
+
+        Instance shop = await StartAsync(JoinPayments);
+        await UntilAsync(() => shop.Status.Processed == 1);
+
+        Assert.DoesNotContain(Log, line => line.Contains("goes on without", StringComparison.Ordinal));
+    }
+
+    private static TaskRun? FindInput(Instance shop) =>
+        ((StreamsApplication)shop.App).Loop!.Tasks.All.Single(task => task is { IsActive: true, Part.Name: "in" }).Run;
+
+    private async Task<(Instance One, Instance Two)> StartWithStuckSecondAsync()
+    {
+        (Instance one, Instance two) = await StartTwoAsync();
+        _isStuck = true;
+        await SendSecondsAsync(0, 1);
+        return (one, two);
+    }
+
+    private async Task<(Instance One, Instance Two)> StartTwoAsync()
+    {
+        Instance one = await StartAsync(streams => Define(streams, () => false));
+        Instance two = await StartAsync(streams => Define(streams, () => _isStuck), "two");
+        await UntilAsync(() => one.Status.Partitions.Count == 1 && two.Status.Partitions.Count == 1);
+        await Task.WhenAll(one.IdleAsync(), two.IdleAsync());
+        return (one, two);
+
+        static void Define(StreamsBuilder streams, Func<bool> fails) => streams.From<string, string>("in")
+            .GroupBy("by-value", value => fails() ? throw new InvalidOperationException("stuck") : value)
+            .Window(TimeWindows.Tumbling(TimeSpan.FromSeconds(10)))
+            .Count("counts").WhenClosed().Map((window, count) => (window.Key, count)).To("out");
+    }
+
+    /// <summary>Writes ten windows, each to all partitions before the next.</summary>
+    private async Task SendSecondsAsync(params int[] partitions)
+    {
+        await using IProducer<string, string> producer = Kafka.CreateProducer<string, string>();
+        foreach (int[] window in Enumerable.Range(0, 100).Chunk(10))
+        {
+            var records =
+                from second in window
+                from partition in partitions
+                select new ProducerRecord<string, string>("in", A, "x") { Partition = partition, Timestamp = _start.AddSeconds(second) };
+            await producer.ProduceAllAsync(records, Token);
+        }
+    }
+
+    private static void JoinPayments(StreamsBuilder streams) => streams.From<string, string>("in")
+        .LeftJoin("paid", streams.From<string, string>("payments").SelectKey(order => order), TimeSpan.FromSeconds(10))
+        .Select(pair => pair.HasRight)
+        .To("out");
 
     private static void CountValues(StreamsBuilder streams) => streams.From<string, string>("in")
         .GroupBy("by-value", value => value == "bad" ? throw new InvalidOperationException("broken") : value)
