@@ -7,9 +7,9 @@ namespace Sluice.Streams.Runtime;
 /// a backlog of an hour, the first partition would close the windows of that hour, and the records of all others would be late.
 /// Within the instance that order is exact. With <see cref="RemoteTasks"/>, it is as close as the windows need.
 /// </summary>
-internal sealed class Pacer(StreamsContext context, Subtopology part)
+internal sealed class Pacer(StreamsContext context, Subtopology part, ClosingTimes[] downstream)
 {
-    private readonly RemoteTasks _remote = new(context, part, FindDownstream(context.Topology, part));
+    private readonly RemoteTasks _remote = new(context, part, downstream);
     private readonly PriorityQueue<TaskRun, long> _ready = new();
 
     /// <summary>The task whose record had its turn last.</summary>
@@ -22,7 +22,11 @@ internal sealed class Pacer(StreamsContext context, Subtopology part)
     public TimeSpan Stall { get; private set; }
 
     public static Pacer[] CreateAll(StreamsContext context) =>
-        [.. from part in context.Topology.Subtopologies where IsNeeded(context, part) select new Pacer(context, part)];
+    [
+        .. from part in context.Topology.Subtopologies
+           where IsNeeded(context, part)
+           select new Pacer(context, part, FindDownstream(context.Topology, part)),
+    ];
 
     public static bool IsNeeded(StreamsContext context, Subtopology part) =>
         context.Options.PaceTimeout > TimeSpan.Zero && FindDownstream(context.Topology, part).Length > 0;
@@ -42,7 +46,8 @@ internal sealed class Pacer(StreamsContext context, Subtopology part)
         }
 
         bool hasWorked = false;
-        while (!mustWait && _ready.TryDequeue(out TaskRun? run, out _))
+        long limit = Array.Exists(tasks, static task => task is { IsSuspect: true, IsActive: true }) ? FindLimit(tasks) : long.MaxValue;
+        while (!mustWait && _ready.TryDequeue(out TaskRun? run, out long time) && time <= limit)
         {
             if (!_remote.Admit(run, cancellationToken))
             {
@@ -72,12 +77,26 @@ internal sealed class Pacer(StreamsContext context, Subtopology part)
         ];
     }
 
+    /// <summary>Suspect tasks commit one by one, so their results are not merged. They must stay as close as instances do.</summary>
+    private long FindLimit(StreamTask[] tasks)
+    {
+        var running = Array.FindAll(tasks, task => task.Run is { Failures.IsBlocked: false } && ReferenceEquals(task.Part, part));
+        if (!Array.Exists(running, static task => task.IsSuspect)) return long.MaxValue;
+        long? oldest = running.Min(static task => task.Run!.FirstUncommittedTime);
+        return oldest is null ? long.MaxValue : downstream.Min(step => step.FindHorizon(oldest.Value));
+    }
+
     /// <summary>Queues a task by the time of its next record. Returns false if the others must wait until that is known.</summary>
     private bool Offer(StreamTask task)
     {
         TaskRun? run = task.Run;
         long? next = run?.FindNextTime();
-        if (next is { } time) _ready.Enqueue(run!, run!.NextTime = time);
+        if (run is not null && next is { } time)
+        {
+            run.NextTime = time;
+            run.FirstUncommittedTime ??= time;
+            _ready.Enqueue(run, time);
+        }
         bool isKnown = next is not null || run is { IsAtEnd: true };
 
         // Another attempt of a blocked task is no progress. The wait for tasks upstream has its own timeout.

@@ -49,6 +49,9 @@ internal sealed class TaskRun
     /// <summary>The time of the last record that its pacer has seen at the front, or -1. Other instances keep pace with it.</summary>
     public long NextTime { get; set; } = -1;
 
+    /// <summary>The first <see cref="NextTime"/> since the last commit, or null.</summary>
+    public long? FirstUncommittedTime { get; set; }
+
     /// <summary>True while it waits for the tasks before a repartition.</summary>
     public bool AwaitsUpstream => _barrier.IsWaiting;
 
@@ -131,7 +134,7 @@ internal sealed class TaskRun
     public void OnCommitted()
     {
         bool hasMoved = HasMoved; // A task whose results are refused can still commit its next time.
-        (_hasWorked, _committedNextTime) = (false, NextTime);
+        (_hasWorked, _committedNextTime, FirstUncommittedTime) = (false, NextTime, null);
         foreach (InputFeed feed in Feeds) feed.Committed = feed.Input.NextOffset;
         Output.OnCommitted();
         Owner.State.Commit(changelog => _lastWritten[changelog.Topic]);

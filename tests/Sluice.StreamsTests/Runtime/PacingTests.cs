@@ -1,3 +1,4 @@
+using Sluice.Protocol;
 using Sluice.Streams;
 using Sluice.Streams.Hosting;
 using Sluice.Streams.Runtime;
@@ -56,6 +57,19 @@ public sealed class PacingTests : ShopFixture
         AssertLogged("goes on without in");
 
         Assert.Equal(1, (await shop.Counts.GetWindowsAsync("x", null, null, Token).SingleAsync(Token)).Value);
+    }
+
+    [Fact]
+    public async Task A_backlog_does_not_become_late_when_tasks_commit_one_by_one_after_failed_commits()
+    {
+        await SendSecondsAsync(0, 1);
+        Cluster.Faults.On(ApiKey.Produce).Times(int.MaxValue).FailWith(ErrorCode.InvalidRecord);
+        Instance shop = await StartAsync(CountValues);
+        await UntilAsync(() => shop.Status.Aborts >= 3);
+        Cluster.Faults.Clear();
+        await shop.IdleAsync();
+
+        Assert.Equal((400, 0), (shop.Status.Processed, shop.Status.Dropped["late"]));
     }
 
     [Theory]
