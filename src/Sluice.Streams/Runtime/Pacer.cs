@@ -11,6 +11,7 @@ internal sealed class Pacer(StreamsContext context, Subtopology part, ClosingTim
 {
     private readonly RemoteTasks _remote = new(context, part, downstream);
     private readonly PriorityQueue<TaskRun, long> _ready = new();
+    private readonly List<StreamTask> _awaited = [];
 
     /// <summary>The task whose record had its turn last.</summary>
     public StreamTask? Current { get; private set; }
@@ -37,15 +38,16 @@ internal sealed class Pacer(StreamsContext context, Subtopology part, ClosingTim
         _ready.Clear();
         _remote.Refresh(tasks);
         HasNews = false;
-        bool mustWait = false;
+        _awaited.Clear();
         foreach (StreamTask task in tasks)
         {
             if (!task.IsActive || !ReferenceEquals(task.Part, part)) continue;
             task.Run?.Output.BeginSlice();
-            mustWait |= !Offer(task);
+            if (!Offer(task)) _awaited.Add(task);
         }
+        AdvanceTimeouts();
 
-        bool hasWorked = false;
+        (bool hasWorked, bool mustWait) = (false, _awaited.Count > 0);
         long limit = Array.Exists(tasks, static task => task is { IsSuspect: true, IsActive: true }) ? FindLimit(tasks) : long.MaxValue;
         while (!mustWait && _ready.TryDequeue(out TaskRun? run, out long time) && time <= limit)
         {
@@ -101,10 +103,18 @@ internal sealed class Pacer(StreamsContext context, Subtopology part, ClosingTim
 
         // Another attempt of a blocked task is no progress. The wait for tasks upstream has its own timeout.
         if ((isKnown || run is { AwaitsUpstream: true }) && !task.IsBlocked) (task.AwaitedSince, task.IsGivenUp) = (null, false);
-        if (isKnown || task.IsGivenUp) return true;
-        task.AwaitedSince ??= context.Now;
-        task.IsGivenUp = context.Now - task.AwaitedSince >= context.Options.PaceTimeout;
-        if (task.IsGivenUp) context.OnPaceTimeout(task.Inputs);
-        return task.IsGivenUp;
+        return isKnown || task.IsGivenUp;
+    }
+
+    /// <summary>They run only while a record waits. Otherwise, the first task to start after an outage would leave all behind.</summary>
+    private void AdvanceTimeouts()
+    {
+        if (_ready.Count == 0) _remote.StalledSince = null;
+        foreach (StreamTask task in _awaited)
+        {
+            task.AwaitedSince = _ready.Count == 0 ? null : task.AwaitedSince ?? context.Now;
+            task.IsGivenUp = context.Now - task.AwaitedSince >= context.Options.PaceTimeout;
+            if (task.IsGivenUp) context.OnPaceTimeout(task.Inputs);
+        }
     }
 }

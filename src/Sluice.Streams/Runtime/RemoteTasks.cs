@@ -24,7 +24,7 @@ internal sealed class RemoteTasks(StreamsContext context, Subtopology part, Clos
     private bool _hasGivenUp;
 
     /// <summary>Since when a record has waited for partitions of which none has moved, or null.</summary>
-    public TimeSpan? StalledSince { get; private set; }
+    public TimeSpan? StalledSince { get; set; }
 
     /// <summary>Takes the group's answer, if one has come. Call it before each time slice.</summary>
     public void Refresh(StreamTask[] tasks)

@@ -43,7 +43,7 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
     /// <summary>True if it has failed twice in a row, so that it may be the cause.</summary>
     public bool IsSuspect => _failures >= 2;
 
-    /// <summary>Since when its <see cref="Pacer"/> has not known the time of its next record, or null.</summary>
+    /// <summary>Since when other tasks have waited to know the time of its next record, or null.</summary>
     public TimeSpan? AwaitedSince { get; set; }
 
     /// <summary>True if that has taken so long that the other tasks go on without it.</summary>

@@ -72,6 +72,21 @@ public sealed class PacingTests : ShopFixture
         Assert.Equal((400, 0), (shop.Status.Processed, shop.Status.Dropped["late"]));
     }
 
+    [Fact]
+    public async Task An_outage_of_all_partitions_does_not_use_up_the_timeout()
+    {
+        await SendSecondsAsync(0, 1);
+        var outage = Cluster.Faults.On(ApiKey.Fetch).Times(int.MaxValue).Hold();
+        Instance shop = await StartAsync(CountValues, configure: options => options.Consumer.SessionTimeoutMs = 200_000);
+        await outage.Entered;
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(61), Token);
+        outage.Release();
+        await shop.IdleAsync();
+
+        Assert.Equal(0, shop.Status.Dropped["late"]);
+        Assert.DoesNotContain(Log, line => line.Contains("goes on without", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
