@@ -131,7 +131,7 @@ internal sealed class OpenTransaction(ProducerIdentity identity, bool isVersion2
 
     private static InvalidOperationException HasClosed() => new("The transaction has ended, or is ending. Begin a new one.");
 
-    private bool TryEnter()
+    public bool TryEnter()
     {
         if (Interlocked.Increment(ref _calls) < ClosedFlag && Failure is null) return true;
         Leave();

@@ -23,11 +23,25 @@ internal sealed class Transaction<TKey, TValue>(
     }
 
     public ValueTask EnqueueAsync(
-        ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, CancellationToken cancellationToken = default) =>
-        AddAsync(
-            (producer, record, onDelivery, state),
-            static (call, failed) => call.producer.EnqueueAsync(in call.record, call.onDelivery, call.state, failed),
-            cancellationToken);
+        ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, CancellationToken cancellationToken = default)
+    {
+        // Nearly every record fits into the buffer at once. Then it is not worth a state machine and its copies of the record.
+        if (!transaction.TryEnter()) return AddAsync(0, static (_, _) => default, cancellationToken); // which says why
+        Task adding;
+        try
+        {
+            adding = producer.EnqueueAsync(in record, onDelivery, state, transaction.Failed).AsTask();
+        }
+#pragma warning disable CA1031 // The returned task throws it.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            adding = Task.FromException(failure);
+        }
+        if (!adding.IsCompletedSuccessfully) return AddAsync(adding, static (begun, _) => new(begun), hasEntered: true, cancellationToken);
+        transaction.Leave();
+        return default;
+    }
 
     public Task SendOffsetsAsync<TInKey, TInValue>(
         ConsumeBatch<TInKey, TInValue> processed, CancellationToken cancellationToken = default) =>
@@ -87,9 +101,13 @@ internal sealed class Transaction<TKey, TValue>(
         return next.Length == 0 ? default : new(session.SendOffsetsAsync(transaction, next, () => group, null));
     }
 
-    private async ValueTask AddAsync<T>(T argument, Func<T, CancellationToken, ValueTask> add, CancellationToken cancellationToken)
+    private ValueTask AddAsync<T>(T argument, Func<T, CancellationToken, ValueTask> add, CancellationToken cancellationToken) =>
+        AddAsync(argument, add, hasEntered: false, cancellationToken);
+
+    private async ValueTask AddAsync<T>(
+        T argument, Func<T, CancellationToken, ValueTask> add, bool hasEntered, CancellationToken cancellationToken)
     {
-        transaction.Enter(cancellationToken);
+        if (!hasEntered) transaction.Enter(cancellationToken);
         try
         {
             ValueTask adding = add(argument, transaction.Failed);
