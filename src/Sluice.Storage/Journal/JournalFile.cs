@@ -70,7 +70,8 @@ internal sealed class JournalFile(LogDirectory directory, IDisk disk, long numbe
     }
 
     /// <summary>Flushes the segments, and deletes the file. If the directory fails, the file stays for the next start.</summary>
-    public void Retire()
+    /// <param name="onProgress">Called for each segment. Thousands of flushes take long, and must not look like one that hangs.</param>
+    public void Retire(Action? onProgress = null)
     {
         if (directory.IsOffline) return;
         try
@@ -80,6 +81,8 @@ internal sealed class JournalFile(LogDirectory directory, IDisk disk, long numbe
             {
                 if (isVolumeFlushed && !ticket.MayBeOnOtherVolume) ticket.Segment.Log.ThrowIfFlushFailed();
                 else ticket.Segment.Log.FlushIfExists();
+                ticket.CheckFile(disk);
+                onProgress?.Invoke();
             }
 
             if (directory.IsOffline) return; // Its logs may have been released without a flush.

@@ -14,10 +14,12 @@ namespace Sluice.Storage.Journal;
 /// only rolled segments. The name ends in <c>.deleted</c>, so Apache Kafka and all releases of Sluice remove it when they open the log.
 /// </para>
 /// </summary>
-internal sealed class JournalTicket(ulong id, LogSegment segment, bool mayBeOnOtherVolume)
+internal sealed class JournalTicket(ulong id, string folder, LogSegment segment, bool mayBeOnOtherVolume)
 {
     private const string Prefix = "sluice-journal-";
     private const int HexDigits = 16;
+
+    private volatile bool _isFileMissing;
 
     public ulong Id => id;
 
@@ -41,7 +43,7 @@ internal sealed class JournalTicket(ulong id, LogSegment segment, bool mayBeOnOt
     /// <summary>True if the journal may have the only durable copy of some records.</summary>
     public bool HasEntries => LastFile is { IsRetired: false };
 
-    private string Name => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{id:x16}{SegmentFiles.Deleted}");
+    private string Path => string.Create(CultureInfo.InvariantCulture, $"{folder}/{Prefix}{id:x16}{SegmentFiles.Deleted}");
 
     /// <summary>Returns the ids of the tickets in a folder.</summary>
     public static IEnumerable<ulong> List(IDisk disk, string folder)
@@ -54,22 +56,30 @@ internal sealed class JournalTicket(ulong id, LogSegment segment, bool mayBeOnOt
         }
     }
 
-    /// <summary>Writer: gives the active segment a ticket. The metadata log gets none, because it is opened before the replay.</summary>
+    /// <summary>
+    /// Writer: gives the active segment a ticket unless it has one, or makes its missing file again. The metadata log gets none, because it
+    /// is opened before the replay.
+    /// </summary>
     public static void Issue(LogState state, FlushJournal journal)
     {
-        if (state.TopicId == Uuid.MetadataTopic || state.Directory.IsBelowReserve) return;
-        var ticket = new JournalTicket(Math.Max(1, state.Directory.Random.Next()), state.Segments.Active, state.MayBeOnOtherVolume);
+        if (state.Ticket is { _isFileMissing: false } || state.TopicId == Uuid.MetadataTopic || state.Directory.IsBelowReserve) return;
+        JournalTicket ticket = state.Ticket
+            ?? new JournalTicket(Math.Max(1, state.Directory.Random.Next()), state.Path, state.Segments.Active, state.MayBeOnOtherVolume);
         try
         {
-            journal.Disk.Open($"{state.Path}/{ticket.Name}", DiskOpenMode.OpenOrCreate).Dispose();
+            journal.Disk.Open(ticket.Path, DiskOpenMode.OpenOrCreate).Dispose();
         }
         catch (DiskException failure) when (failure.IsLackOfSpace || failure.Failure == DiskFailure.NotFound)
         {
-            return; // Without a ticket, the log flushes its own files.
+            Revoke(state); // Without a ticket, the log flushes its own files.
+            return;
         }
 
         state.Directory.Space.OnWritten(DirectorySpace.BytesOfFile);
-        using (state.Lock.EnterScope()) state.Ticket = ticket;
+        using var held = state.Lock.EnterScope();
+        state.DirectoryIsDirty |= ticket._isFileMissing;
+        ticket._isFileMissing = false;
+        state.Ticket = ticket;
     }
 
     /// <summary>Writer: makes the log independent of the journal, and voids its entries. Throws <see cref="DiskException"/>.</summary>
@@ -83,7 +93,7 @@ internal sealed class JournalTicket(ulong id, LogSegment segment, bool mayBeOnOt
         try
         {
             if (hasEntries) ticket.Segment.Log.FlushIfExists();
-            state.Directory.Disk.DeleteFile($"{state.Path}/{ticket.Name}");
+            state.Directory.Disk.DeleteFile(ticket.Path);
             if (hasEntries) state.Directory.Disk.SyncDirectory(state.Path);
         }
         catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
@@ -95,6 +105,15 @@ internal sealed class JournalTicket(ulong id, LogSegment segment, bool mayBeOnOt
             state.Directory.TakeOffline(failure); // The ticket may still count, so the log must not change any more.
             throw;
         }
+    }
+
+    /// <summary>
+    /// Any lane: notices if somebody has deleted the file, as operators do with <c>*.deleted</c> to free space. Otherwise no entry would
+    /// count until the next roll, which may be days away.
+    /// </summary>
+    public void CheckFile(IDisk disk)
+    {
+        if (!disk.FileExists(Path)) _isFileMissing = true;
     }
 
     /// <summary>Under the log's lock: a flush has ended. Two flushes may end in either order.</summary>

@@ -8,6 +8,7 @@ using Sluice.Storage.Logs;
 using Sluice.Storage.Moves;
 using Sluice.Storage.Recovery;
 using Sluice.Storage.Segments;
+using Sluice.Storage.Space;
 using Sluice.Tests.Storage.Disks;
 using Sluice.Tests.Storage.Logs;
 using Xunit;
@@ -173,7 +174,8 @@ public sealed class JournalTests : IDisposable
         Share('d');
         MemoryDisk crashed = CutPower();
 
-        List<MemoryDisk> images = [.. CutPowerAtEachStep(crashed, () => Start(crashed)), .. CutPowerAtEachStep(Disk, first.Retire)];
+        List<MemoryDisk> images = CutPowerAtEachStep(crashed, () => Start(crashed));
+        images.AddRange(CutPowerAtEachStep(Disk, () => first.Retire()));
         Assert.True(first.IsRetired);
         Assert.All(images, static image => Assert.Equal("abcd", Start(image)));
 
@@ -208,6 +210,42 @@ public sealed class JournalTests : IDisposable
 
         Assert.True(_journal.IsFull);
         Assert.Equal("abcd", Start(CutPower()));
+    }
+
+    [Fact]
+    public void Making_room_on_a_full_disk_spares_the_ticket()
+    {
+        ExpendableFiles.Free(Disk, _fixture.Root, isEnough: static _ => false);
+        Disk.SyncDirectory(_fixture.Path);
+
+        Assert.Equal("abc", Start(CutPower()));
+    }
+
+    [Fact]
+    public void A_ticket_that_somebody_has_deleted_is_made_again_after_the_next_retirement()
+    {
+        Disk.DeleteFile($"{_fixture.Path}/{_fixture.Disk.List(_fixture.Path, "sluice-journal-").Single().Name}");
+        Disk.SyncDirectory(_fixture.Path);
+        _journal.Seal().Retire();
+        FlushAlone(_fixture, 'd');
+        Share('e');
+
+        Assert.Equal("abcde", Start(CutPower()));
+    }
+
+    [Fact]
+    public void A_retirement_shows_progress_with_each_segment()
+    {
+        JournalFile file = _journal.Seal();
+        file.Tickets.Add(file.Tickets[0]);
+        var flushes = new NthOperationFault(DiskOperationKind.Flush, nth: 0, fault: default);
+        Disk.Faults = flushes;
+        Disk.MinFoldersToFlushAll = 100;
+        List<long> seen = [];
+
+        file.Retire(onProgress: () => seen.Add(flushes.Seen));
+
+        Assert.Equal([1L, 2L], seen);
     }
 
     [Fact]
@@ -270,7 +308,7 @@ public sealed class JournalTests : IDisposable
     {
         LogTail tail = Admit('d');
         Assert.True(_journal.Recent.TryCopy(tail, new byte[tail.Length]));
-        var other = new JournalTicket(99, tail.Ticket.Segment, mayBeOnOtherVolume: false);
+        var other = new JournalTicket(99, _fixture.Path, tail.Ticket.Segment, mayBeOnOtherVolume: false);
         BatchAppend filler = new Batch { ValueSize = 10_000 }.Append();
         for (int i = 0; i <= RecentAppends.RingBytes / 10_000; i++) _journal.Recent.Add(other, 0, [filler.Bytes], filler.Bytes.Length);
         _journal.Commit([tail]);

@@ -167,7 +167,7 @@ internal sealed class SharedFlusher : ILaneWork
         {
             IoSlot slot = _io.SlotOf(lane);
             slot.Begin(_directory, IoKind.Background);
-            file.Retire();
+            file.Retire(onProgress: () => slot.Begin(_directory, IoKind.Background));
             slot.End();
             Lane.Post(_ => SealIfDue());
         });
