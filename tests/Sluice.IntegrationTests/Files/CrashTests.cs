@@ -42,6 +42,7 @@ public sealed class CrashTests : IDisposable
             last.Stop();
         }
         Assert.Empty(LogFiles.Check(_directory["data"]));
+        Assert.Empty(Directory.GetFiles(_directory["data"], ".sluice_journal_*"));
         TestContext.Current.SendDiagnosticMessage(
             $"{Rounds} rounds, {_producers.Sum(p => p.AcknowledgedEnd)} records, {_churn.Count} topics made, "
             + $"{_churn.Deleted.Count} deleted");
@@ -126,6 +127,7 @@ public sealed class CrashTests : IDisposable
 
     private IEnumerable<string> Leftovers() => Directory
         .EnumerateFileSystemEntries(_directory["data"], "*", SearchOption.AllDirectories)
+        .Where(p => !Path.GetFileName(p).StartsWith("sluice-journal-", StringComparison.Ordinal)) // a ticket stays until the stop
         .Where(p => p.EndsWith("-delete", StringComparison.Ordinal) || p.EndsWith(".deleted", StringComparison.Ordinal)
             || (p.EndsWith("-stray", StringComparison.Ordinal) && !_churn.Deleted.Contains(Path.GetFileName(p).Split("-0.")[0])));
 
