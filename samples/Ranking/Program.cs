@@ -28,6 +28,7 @@ IStreamsApplication counting = app.MapStreams("ranking", Counting.Define, option
 {
     options.StateDirectory = sample.StateDirectory;
     options.Consumer.SessionTimeoutMs = 6000; // how long the partitions of a killed instance wait
+    options.PaceTimeout = TimeSpan.Zero; // its timers go by the clock, so no instance needs to wait for another
 });
 var board = new Scoreboard(app.Services.GetRequiredService<ITable<int, Tally>>(), counting, TimeProvider.System);
 

@@ -185,7 +185,11 @@ internal sealed class BatchOutcomes(
         Metrics.OnRepeat(batch);
         batch.LastError = error;
         batch.Attempts++;
-        if (int.IsPow2(batch.Attempts)) _log.SendingAgain(batch.Partition.Topic, batch.Partition.Index, batch.Attempts, error.Reason);
+
+        // It is normal that the markers of the previous transaction are still on their way for a moment.
+        bool isRoutine = error.Code == ErrorCode.ConcurrentTransactions && batch.Attempts < 8;
+        if (int.IsPow2(batch.Attempts) && !isRoutine)
+            _log.SendingAgain(batch.Partition.Topic, batch.Partition.Index, batch.Attempts, error.Reason);
         batch.NotBefore = runtime.Uptime + settings.Retry.After(batch.LeaderHint is null ? batch.Attempts : batch.Attempts - 1);
         batch.Partition.Repeat(batch);
     }
