@@ -39,8 +39,8 @@ public sealed class TimeWindows
         _ => "sessions",
     };
 
-    /// <summary>A new sliding window begins as a copy of one that can be a whole size older.</summary>
-    private long LeastRetentionMs => (Kind == WindowKind.Sliding ? 2 * SizeMs : SizeMs) + GraceMs;
+    /// <summary>A new sliding window begins as a copy of one that can be a whole size older. A size of 0 covers 1 ms.</summary>
+    private long LeastRetentionMs => (Kind == WindowKind.Sliding ? Math.Max(1, 2 * SizeMs) : SizeMs) + GraceMs;
 
     /// <summary>Windows that follow one another, counted from 1970 in UTC. Each record is in one.</summary>
     public static TimeWindows Tumbling(TimeSpan size, TimeSpan grace = default) => Hopping(size, size, grace);
@@ -54,7 +54,7 @@ public sealed class TimeWindows
 
     /// <summary>One window for each distinct set of records that are at most <paramref name="size"/> apart.</summary>
     public static TimeWindows Sliding(TimeSpan size, TimeSpan grace = default) =>
-        new(WindowKind.Sliding, EventTime.ToMs(size, atLeastMs: 1), advanceMs: 0, EventTime.ToMs(grace));
+        new(WindowKind.Sliding, EventTime.ToMs(size), advanceMs: 0, EventTime.ToMs(grace));
 
     /// <summary>Windows that grow until a key has had no record for longer than <paramref name="gap"/>.</summary>
     public static TimeWindows Session(TimeSpan gap, TimeSpan grace = default) =>

@@ -27,6 +27,10 @@ public sealed class WindowTests
         "a[10,20]=2 a[14,24]=3 a[20,30]=1", (await CountAsync(TimeWindows.Sliding(Ten), "a20 a20 a24 z99")).Text("out"));
 
     [Fact]
+    public async Task A_sliding_window_of_size_zero_has_the_records_of_one_instant_until_its_grace_has_passed() => Assert.Equal(
+        "a[0,0]=3 a[5,5]=1 a[6,6]=1", (await CountAsync(TimeWindows.Sliding(TimeSpan.Zero, Five), "a0 a0 a5 a0 a6 a0 z99")).Text("out"));
+
+    [Fact]
     public async Task Each_kind_of_window_reports_a_record_that_it_has_left_out_of_any_window()
     {
         foreach (TimeWindows windows in new[] { TimeWindows.Hopping(Ten, Five), TimeWindows.Sliding(Ten), TimeWindows.Session(Five) })
