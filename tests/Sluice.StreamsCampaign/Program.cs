@@ -11,7 +11,7 @@ internal static class Program
         Dictionary<string, int> numbers = new()
         {
             ["--faults"] = 100, ["--seed"] = Random.Shared.Next(1_000_000), ["--standbys"] = 1, ["--session-timeout"] = 2_000,
-            ["--port"] = ProcessCluster.FirstPort,
+            ["--port"] = ProcessCluster.FirstPort, ["--commit-interval"] = 200, ["--node-faults"] = 1_000_000,
         };
         foreach (string[] option in words.Chunk(2))
         {
@@ -27,12 +27,13 @@ internal static class Program
         using var cluster = new ProcessCluster(program, 3, numbers["--port"]);
         using var cleanup = new SignalCleanup(cluster.Kill);
         string[] stores = store == "mixed" ? ["memory", "sqlite", numbers["--seed"] % 2 == 0 ? "memory" : "sqlite"] : [store, store, store];
-        string[] settings = ListSettings(cluster.Servers, numbers["--session-timeout"], numbers["--standbys"]);
+        string[] settings = ListSettings(cluster.Servers, numbers["--session-timeout"], numbers["--commit-interval"], numbers["--standbys"]);
         Instance[] instances = [.. cluster.Nodes.Zip(stores, (node, kind) => new Instance(node, instance, kind, settings))];
         try
         {
             await cluster.StartAsync("auto.leader.rebalance.enable=true", "leader.imbalance.check.interval.seconds=5");
-            await new ShopRun(cluster, instances, numbers["--seed"], numbers["--standbys"]).RunAsync(numbers["--faults"]);
+            await new ShopRun(cluster, instances, numbers["--seed"], numbers["--standbys"])
+                .RunAsync(numbers["--faults"], numbers["--node-faults"]);
             Console.WriteLine("all sums are exact");
             return 0;
         }
@@ -48,12 +49,12 @@ internal static class Program
     }
 
     /// <summary>The timeouts are short, because most faults last as long as one of them.</summary>
-    private static string[] ListSettings(string servers, int sessionMs, int standbys)
+    private static string[] ListSettings(string servers, int sessionMs, int commitMs, int standbys)
     {
         string[] own =
         [
-            $"Standbys={standbys}", "CommitInterval=200ms", $"Consumer:SessionTimeoutMs={sessionMs}", "Consumer:HeartbeatIntervalMs=200",
-            $"Producer:TransactionTimeoutMs={sessionMs + 1_000}",
+            $"Standbys={standbys}", $"CommitInterval={commitMs}ms", $"Consumer:SessionTimeoutMs={sessionMs}",
+            "Consumer:HeartbeatIntervalMs=200", $"Producer:TransactionTimeoutMs={sessionMs + 1_000}",
         ];
         return [$"--ConnectionStrings:kafka={servers}", .. own.Select(static setting => $"--Kafka:Streams:shop:{setting}")];
     }

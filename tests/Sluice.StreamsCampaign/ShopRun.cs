@@ -13,7 +13,7 @@ internal sealed class ShopRun(ProcessCluster cluster, Instance[] instances, int 
     private Task[] _clients = [];
     private Report[] _reports = [];
 
-    public async Task RunAsync(int faults)
+    public async Task RunAsync(int faults, int nodeFaults)
     {
         using var cleanup = new SignalCleanup(KillInstances);
         await using KafkaClient kafka = cluster.Connect();
@@ -23,7 +23,7 @@ internal sealed class ShopRun(ProcessCluster cluster, Instance[] instances, int 
         Task writing = traffic.WriteAsync(stopWriting.Token), reading = traffic.ReadAsync(stopReading.Token);
         _clients = [writing, reading];
         await HealAsync();
-        await DisturbAsync(faults);
+        await DisturbAsync(faults, nodeFaults);
 
         await stopWriting.CancelAsync();
         await writing;
@@ -40,15 +40,16 @@ internal sealed class ShopRun(ProcessCluster cluster, Instance[] instances, int 
     }
 
     /// <summary>Each kind of fault comes once before any comes again.</summary>
-    private async Task DisturbAsync(int faults)
+    private async Task DisturbAsync(int faults, int nodeFaults)
     {
         int[] kinds = [.. Enumerable.Range(0, ListFaults(instances[0], cluster.Nodes[0]).Length)];
-        for (int i = 0; i < faults; i++)
+        for (int i = 0, done = 0; done < faults; i++)
         {
             if (i % kinds.Length == 0) _random.Shuffle(kinds);
             var (name, cause) = ListFaults(instances[_random.Next(3)], cluster.Nodes[_random.Next(3)])[kinds[i % kinds.Length]];
+            if (name.StartsWith("node", StringComparison.Ordinal) && --nodeFaults < 0) continue;
             await Task.Delay(_random.Next(600));
-            Console.Write($"{DateTime.Now:HH:mm:ss.fff} {i + 1}: {name}");
+            Console.Write($"{DateTime.Now:HH:mm:ss.fff} {++done}: {name}");
             var watch = Stopwatch.StartNew();
             await cause();
             await HealAsync();
