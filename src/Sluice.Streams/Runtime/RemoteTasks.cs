@@ -12,6 +12,12 @@ internal sealed class RemoteTasks(StreamsContext context, Subtopology part, Clos
 {
     /// <summary>The group is asked this much event time before the answer is needed, so that live traffic doesn't wait for it.</summary>
     private const long LookAheadMs = 2000;
+
+    /// <summary>
+    /// The instance of a blocked task must give it up first, so that its healthy tasks catch up before the others go on. These must in turn
+    /// go on before that instance's wait for them ends.
+    /// </summary>
+    private const double TimeoutFactor = 1.5;
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Dictionary<TopicPartition, Peer> _peers = [];
@@ -23,7 +29,7 @@ internal sealed class RemoteTasks(StreamsContext context, Subtopology part, Clos
     private long _coveredHorizon; // for records that are older than the snapshot
     private bool _hasGivenUp;
 
-    /// <summary>Since when a record has waited for partitions of which none has moved, or null.</summary>
+    /// <summary>Since when a record has waited without a move of the partition that is furthest behind, or null.</summary>
     public TimeSpan? StalledSince { get; set; }
 
     /// <summary>Takes the group's answer, if one has come. Call it before each time slice.</summary>
@@ -35,13 +41,14 @@ internal sealed class RemoteTasks(StreamsContext context, Subtopology part, Clos
         if (poll.GetAwaiter().GetResult() is not { } answer) return;
 
         _snapshot = answer.Snapshot;
+        Peer? slowest = _peers.Values.Where(static peer => peer.IsAwaited).MinBy(static peer => peer.Position.NextTime);
         foreach ((TopicPartition id, Peer peer) in _peers)
         {
             if (!answer.Committed.TryGetValue(id, out TopicPartitionOffset committed)) continue;
             (long Offset, long NextTime) position = (committed.Offset.Value, TaskMarks.Find(committed.Metadata, TaskRun.NextTimeMark));
             peer.IsDone = position.Offset >= _snapshot.Ends[id];
             if (peer.IsDone) peer.DoneUpTo = _snapshot.Time;
-            if (position != peer.Position && peer.IsAwaited) StalledSince = null;
+            if (position != peer.Position && peer == slowest) StalledSince = null;
             if (position != peer.Position || peer.IsDone) peer.IsGivenUp = false;
             peer.Position = position;
             peer.Horizon = downstream.Min(step => step.FindHorizon(Math.Max(position.NextTime, peer.DoneUpTo)));
@@ -106,7 +113,7 @@ internal sealed class RemoteTasks(StreamsContext context, Subtopology part, Clos
     {
         StalledSince ??= context.Now;
         foreach (Peer peer in _peers.Values) peer.IsAwaited = time > peer.FindLimit(isCovered);
-        if (context.Now - StalledSince < context.Options.PaceTimeout) return;
+        if (context.Now - StalledSince < context.Options.PaceTimeout * TimeoutFactor) return;
         context.OnPaceTimeout(from peer in _peers where peer.Value.IsAwaited select peer.Key);
         foreach (Peer peer in _peers.Values) peer.IsGivenUp |= peer.IsAwaited;
         FindHorizons();

@@ -15,7 +15,6 @@ internal sealed class UpstreamBarrier
     private readonly InputFeed[] _guarded;
     private readonly RepartitionTopic[] _stages;
     private readonly HashSet<(TopicPartition, long)> _givenUp = []; // not awaited again while they stay at these offsets
-    private long[] _covered = []; // the ends of the feeds when the round began
     private Task<Dictionary<TopicPartition, long>>? _round; // gives the ends up to which the guarded feeds must be read
 
     public UpstreamBarrier(StreamsContext context, InputFeed[] feeds)
@@ -28,6 +27,7 @@ internal sealed class UpstreamBarrier
         _guarded = Array.FindAll(feeds, feed =>
             waits && feed.IsInternal && !FindStages([feed]).Any(stage => stage.Upstream.Overlaps(own)));
         _stages = FindStages(_guarded);
+        foreach (InputFeed feed in feeds) feed.Input.OnCoveredRecordsDone = HoldLaterRecords;
     }
 
     public bool IsWaiting => _round is { IsCompleted: false };
@@ -39,14 +39,21 @@ internal sealed class UpstreamBarrier
         if (_round is { IsCompleted: true } && !CoversWaitingRecords()) _round = null;
         if (_round is null && Array.Exists(_guarded, static feed => feed.Input is { Count: 0, HasLag: false }))
         {
-            _covered = Array.ConvertAll(_feeds, static feed => feed.End);
+            foreach (InputFeed feed in _feeds) feed.Input.CoveredEnd = feed.End;
             _round = WaitForUpstreamAsync(cancellationToken);
         }
         Dictionary<TopicPartition, long>? ends = _round is { IsCompleted: true } ? _round.GetAwaiter().GetResult() : null;
         foreach (InputFeed feed in _guarded) feed.Input.HasLag |= ends is null || feed.Input.NextOffset < ends.GetValueOrDefault(feed.Id);
     }
 
-    private bool CoversWaitingRecords() => _feeds.Where((feed, i) => feed.Input.Count > 0 && feed.Input.NextOffset < _covered[i]).Any();
+    private bool CoversWaitingRecords() => Array.Exists(_feeds, static feed => feed.Input.HasCoveredRecords);
+
+    /// <summary>Records that arrived during a round need a round of their own, although the time slice goes on.</summary>
+    private void HoldLaterRecords()
+    {
+        if (CoversWaitingRecords() || Array.TrueForAll(_feeds, static feed => feed.Input.Count == 0)) return;
+        foreach (InputFeed feed in _guarded) feed.Input.HasLag = true;
+    }
 
     /// <summary>Returns the repartition topics through which records reach some feeds, in the order of the flow.</summary>
     private RepartitionTopic[] FindStages(InputFeed[] feeds)

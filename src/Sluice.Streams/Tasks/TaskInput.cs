@@ -27,6 +27,14 @@ internal sealed class TaskInput(string topic, ISource source, TaskMarks marks)
 
     public ISource Source => source;
 
+    /// <summary>The records before this offset existed when the task last asked what is on its way to its other inputs.</summary>
+    public long CoveredEnd { get; set; }
+
+    public bool HasCoveredRecords => Count > 0 && Head.Offset < CoveredEnd;
+
+    /// <summary>Called when the last waiting record before <see cref="CoveredEnd"/> has had its turn.</summary>
+    public Action? OnCoveredRecordsDone { get; set; }
+
     /// <summary>Continues from a committed offset. Call it before the task runs.</summary>
     public void Resume(long offset, string? metadata)
     {
@@ -46,5 +54,6 @@ internal sealed class TaskInput(string topic, ISource source, TaskMarks marks)
         NextOffset = _records.Dequeue().Offset + 1;
         Time = Math.Max(Time, HeadTime);
         HeadTime = -1;
+        if (NextOffset <= CoveredEnd && !HasCoveredRecords) OnCoveredRecordsDone?.Invoke();
     }
 }

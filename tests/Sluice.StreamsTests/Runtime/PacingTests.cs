@@ -46,6 +46,34 @@ public sealed class PacingTests : ShopFixture
     }
 
     [Fact]
+    public async Task A_record_that_arrives_while_a_join_waits_gets_a_wait_of_its_own()
+    {
+        await Kafka.Admin.CreateTopicAsync("customers", 1, cancellationToken: Token);
+        Instance shop = await StartAsync(streams => streams.From<string, string>("in")
+            .LeftJoin(streams.From<string, string>("customers").SelectKey(FailIfStuck).ToTable("known"))
+            .Select(pair => pair.HasRight)
+            .To("out"));
+        await shop.IdleAsync();
+        var firstWait = Cluster.Faults.On(ApiKey.OffsetFetch).Hold();
+        await SendAsync(A, "before its customer");
+        await firstWait.Entered;
+
+        _isStuck = true;
+        await SendAsync([new ProducerRecord<string, string>("customers", "new", A)]);
+        await SendAsync(A, "after its customer");
+        await UntilAsync(() => ((StreamsApplication)shop.App).Loop!.Tasks.All
+            .Any(task => task.Run?.Feeds.Any(feed => feed.Input.Count == 2) == true));
+        firstWait.Release();
+        await UntilAsync(() => shop.Status.Processed > 0);
+        _isStuck = false;
+        await shop.IdleAsync();
+
+        Assert.Equal([false, true], (await ReadAsync<bool>("out")).Select(record => record.Value));
+
+        string FailIfStuck(string value) => _isStuck ? throw new InvalidOperationException("stuck") : value;
+    }
+
+    [Fact]
     public async Task A_blocked_task_does_not_hold_the_others_for_ever()
     {
         Settings["Kafka:Streams:shop:PaceTimeout"] = "200ms";
@@ -115,6 +143,31 @@ public sealed class PacingTests : ShopFixture
 
         AssertLogged("one: The application shop goes on without in");
         Assert.Matches("stopped waiting", (await one.CheckHealthAsync()).Description);
+    }
+
+    /// <summary>The instances must catch up within two real seconds, so it runs only with <c>-explicit on</c>.</summary>
+    [Fact(Explicit = true)]
+    public async Task Only_a_blocked_partition_is_given_up_and_not_those_that_wait_for_it()
+    {
+        await Kafka.Admin.CreateTopicAsync("wide", 4, cancellationToken: Token);
+        Settings["Kafka:Streams:shop:PaceTimeout"] = "4s";
+        Instance one = await StartAsync(Define), two = await StartAsync(Define, "two");
+        await UntilAsync(() => one.Status.Partitions.Count == 2 && two.Status.Partitions.Count == 2);
+        await Task.WhenAll(one.IdleAsync(), two.IdleAsync());
+        var records =
+            from second in Enumerable.Range(0, 40)
+            from partition in Enumerable.Range(0, 4)
+            select new ProducerRecord<string, string>("wide", A, (second, partition) == (1, 3) ? "bad" : "x")
+            {
+                Partition = partition,
+                Timestamp = _start.AddMilliseconds((1000 * second) + partition),
+            };
+        foreach (var window in records.Chunk(40)) await SendAsync(window);
+        await UntilAsync(() => one.Status.Processed + two.Status.Processed == 2 * 121);
+
+        Assert.Equal(0, one.Status.Dropped["late"] + two.Status.Dropped["late"]);
+
+        static void Define(StreamsBuilder streams) => CountValues(streams.From<string, string>("wide"));
     }
 
     [Fact]
@@ -187,7 +240,9 @@ public sealed class PacingTests : ShopFixture
         .Select(pair => pair.HasRight)
         .To("out");
 
-    private static void CountValues(StreamsBuilder streams) => streams.From<string, string>("in")
+    private static void CountValues(StreamsBuilder streams) => CountValues(streams.From<string, string>("in"));
+
+    private static void CountValues(KStream<string, string> input) => input
         .GroupBy("by-value", value => value == "bad" ? throw new InvalidOperationException("broken") : value)
         .Window(TimeWindows.Tumbling(TimeSpan.FromSeconds(10)))
         .Count("counts");
