@@ -4,9 +4,11 @@ using Xunit;
 namespace Sluice.Tests.Storage.Remote;
 
 /// <summary>Segments whose records and trailer are read with one request.</summary>
-public sealed class SmallSegmentTests
+public sealed class SmallSegmentTests : IDisposable
 {
     private readonly MemoryStore _store = new();
+
+    public void Dispose() => _store.Dispose();
 
     [Theory]
     [InlineData(false)]
