@@ -20,7 +20,10 @@ internal sealed record RelayCell(string Name, Action<FarStore>? Break = null, Ac
         }),
     }.Select(static cell => cell with
     {
-        AlsoUnit = cell.Break is null ? "PUTs/s for a broker" : "ms p99 before", Counted = "records", MostPairs = 3, KeepsDiskBusy = true,
+        AlsoUnit = cell.Break is null ? "PUTs/s for a broker" : "ms p99 before",
+        Counted = "records",
+        MostPairs = 3,
+        KeepsDiskBusy = true,
     });
 
     public override string Unit => Break is null ? "% between racks" : "ms p99 of the other topic";

@@ -74,7 +74,11 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
         var memory = new MemoryShares(MemoryBytes);
         return this with
         {
-            Memory = memory, MemoryWarnings = new MemoryWarnings(memory.Ledger, Log), Standing = new(), Io = new(), StoreRequests = new(),
+            Memory = memory,
+            MemoryWarnings = new MemoryWarnings(memory.Ledger, Log),
+            Standing = new(),
+            Io = new(),
+            StoreRequests = new(),
         };
     }
 }

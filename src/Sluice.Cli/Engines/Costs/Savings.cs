@@ -34,7 +34,10 @@ internal sealed class Savings(CountedUsage counted, Prices prices)
         double renewed = kept > 0 ? Math.Min(1, _produced * longest / kept) : 0;
         Usage shrinking = _usage with
         {
-            DiskBytes = _usage.DiskBytes.Times(renewed), StoreBytes = _usage.StoreBytes.Times(renewed), Puts = default, Gets = default,
+            DiskBytes = _usage.DiskBytes.Times(renewed),
+            StoreBytes = _usage.StoreBytes.Times(renewed),
+            Puts = default,
+            Gets = default,
         };
         return new Saving(
             "no-compression", CostModel.Total(shrinking, prices) * share * (1 - (1 / CompressionRatio)),
