@@ -27,7 +27,8 @@ internal static class Program
         using var cluster = new ProcessCluster(program, 3, numbers["--port"]);
         using var cleanup = new SignalCleanup(cluster.Kill);
         string[] stores = store == "mixed" ? ["memory", "sqlite", numbers["--seed"] % 2 == 0 ? "memory" : "sqlite"] : [store, store, store];
-        string[] settings = ListSettings(cluster.Servers, numbers["--session-timeout"], numbers["--commit-interval"], numbers["--standbys"]);
+        string[] settings =
+            ListSettings(cluster.Servers, numbers["--session-timeout"], numbers["--commit-interval"], numbers["--standbys"]);
         Instance[] instances = [.. cluster.Nodes.Zip(stores, (node, kind) => new Instance(node, instance, kind, settings))];
         try
         {
