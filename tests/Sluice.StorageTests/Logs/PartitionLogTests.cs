@@ -66,7 +66,7 @@ public sealed class PartitionLogTests
         Assert.Equal(size, Length(fixture.Log.Read(0, 1, true, 2)));
         var refused = fixture.Log.Read(0, size - 1, false, 2);
         Assert.Equal((ErrorCode.None, (FileRegion?)null), (refused.Error, refused.Region));
-        Assert.Equal(size, Length(fixture.Log.Read(0, size + 7, false, 2)));
+        Assert.Equal(size + 7, Length(fixture.Log.Read(0, size + 7, false, 2)));
         Assert.Equal(size, Length(fixture.Log.Read(0, 1 << 20, true, 1)));
     }
 
