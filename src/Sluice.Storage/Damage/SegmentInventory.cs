@@ -33,7 +33,9 @@ internal sealed class SegmentInventory(LogState state)
     /// <summary>The one that the file lists last, or null.</summary>
     public ResumePoint? ResumePoint { get; private set; }
 
-    public bool IsKept => state.Damage.IsTracked && state.Directory.InventoryId is not null && !state.Directory.IsOffline;
+    public bool IsKept => HasFile && !state.Directory.IsOffline;
+
+    private bool HasFile => state.Damage.IsTracked && state.Directory.InventoryId is not null;
 
     private bool IsOutdated =>
         _mustRewrite || !state.Damage.Ranges.SequenceEqual(_savedDamage.Ranges) || state.Damage.ReplayFrom != _savedDamage.ReplayFrom;
@@ -173,7 +175,7 @@ internal sealed class SegmentInventory(LogState state)
     /// <summary>The one place that makes damage durable. Listing and closing come here first, and so does who will hide a loss.</summary>
     public void Save()
     {
-        if (IsOutdated) TryWrite();
+        if (IsOutdated && IsKept) TryWrite();
     }
 
     /// <summary>Replaces the file durably, because it says something that is not true any more.</summary>
@@ -182,7 +184,8 @@ internal sealed class SegmentInventory(LogState state)
     /// <summary>On a full disk, the old file goes on counting between two offsets, and for the topic and the damaged ranges.</summary>
     private void RewriteOrNarrow(long firstOffset, long endOffset)
     {
-        if (TryWrite()) return;
+        // Also if the directory has just gone offline: the caller goes on to change segments, which the file must not list any more.
+        if (!HasFile || TryWrite()) return;
         string before = Path;
         _scope = new InventoryScope(Math.Max(_scope.FirstOffset, firstOffset), Math.Min(_scope.EndOffset, endOffset));
         try
@@ -201,7 +204,6 @@ internal sealed class SegmentInventory(LogState state)
     /// <summary>Returns false, and leaves the old file, if the disk is full.</summary>
     private bool TryWrite()
     {
-        if (!IsKept) return true;
         var lines = new StringBuilder(FirstLines).Append(_swapLine);
         using (state.Lock.EnterScope())
         {
