@@ -32,6 +32,7 @@ internal sealed class JournalReplay(LogDirectory directory)
         string[] paths = JournalFile.List(directory.Disk, directory.Path);
         if (paths.Length == 0) return;
         foreach (string folder in directory.ListPartitions().Select(static entry => entry.Path)) AddTickets(folder);
+        CollectOldErrors();
         try
         {
             foreach (string path in paths) Replay(path);
@@ -64,6 +65,32 @@ internal sealed class JournalReplay(LogDirectory directory)
 
     private bool IsCheckpointed(string folder) =>
         directory.HighWatermarks.ReadOrEmpty(out _).Keys.Any(partition => folder == $"{directory.Path}/{partition}");
+
+    /// <summary>
+    /// Linux keeps a write error for each file until somebody flushes that file, also after its process has ended. Each would end one
+    /// start. They can be dropped before anything is written: all that was acknowledged and not flushed is written again from the journal,
+    /// and if the disk still fails, so does the flush after that.
+    /// </summary>
+    private void CollectOldErrors()
+    {
+        string[] folders = [.. Targets.Select(static target => target.Folder).Distinct()];
+        directory.TryFlushAll(folders.Length); // It collects no errors, but leaves nothing to write for the single flushes.
+        foreach (string folder in folders)
+        {
+            string? active = directory.Disk.ListBriefly(folder, static _ => false).Select(static file => file.Name)
+                .Where(static name => SegmentFiles.TryParse(name, SegmentFiles.Log, out _)).Max(StringComparer.Ordinal);
+            if (active is null) continue;
+            try
+            {
+                using IDiskFile file = directory.Disk.Open($"{folder}/{active}", DiskOpenMode.ReadWrite);
+                file.Flush();
+            }
+            catch (DiskException)
+            {
+                // This is the old error. Whoever needs the file next meets any that lasts.
+            }
+        }
+    }
 
     private void Replay(string path)
     {
