@@ -20,6 +20,7 @@ public static class ImageWriter
         .Concat(Quotas(image))
         .Concat(ProducerIds(image.ProducerIds))
         .Concat(Security(image))
+        .Concat(image.DeletedTieredTopics.Write())
         .Concat(image.KeptTopics.ById.Values.Select(KeptTopicRecords.Write));
 
     private static IEnumerable<MetadataRecord> Features(FeaturesImage features)

@@ -19,6 +19,7 @@ public sealed class MetadataDelta
     private ProducerIdsImage _producerIds;
     private SecurityImage _security;
     private KeptTopicsImage _kept;
+    private DeletedTieredTopics _deletedTiered;
     private long _settingBytes;
     private readonly SortedSet<ConfigResource> _changedConfigs = [];
     private readonly SortedSet<QuotaEntity> _changedQuotas = [];
@@ -39,6 +40,7 @@ public sealed class MetadataDelta
         _producerIds = now.ProducerIds;
         _security = now.Security;
         _kept = now.KeptTopics;
+        _deletedTiered = now.DeletedTieredTopics;
         _settingBytes = now.SettingBytes;
     }
 
@@ -64,7 +66,7 @@ public sealed class MetadataDelta
         !FeaturesChanged && ReferenceEquals(_cluster, Before.Cluster) && ReferenceEquals(_configs, Before.Configs)
         && ReferenceEquals(_quotas, Before.ClientQuotas) && ReferenceEquals(_producerIds, Before.ProducerIds)
         && ReferenceEquals(_security, Before.Security) && Topics.Changed.Count == 0 && Topics.Deleted.Count == 0
-        && ReferenceEquals(_kept, Before.KeptTopics);
+        && ReferenceEquals(_kept, Before.KeptTopics) && ReferenceEquals(_deletedTiered, Before.DeletedTieredTopics);
 
     /// <summary>The changes that turn one image into another, as loading a snapshot does: what it lacks is deleted.</summary>
     public static MetadataDelta Between(MetadataImage before, MetadataImage after)
@@ -90,6 +92,7 @@ public sealed class MetadataDelta
         ProducerIds = _producerIds,
         Security = _security,
         KeptTopics = _kept,
+        DeletedTieredTopics = _deletedTiered,
         SettingBytes = _settingBytes,
     };
 
@@ -110,7 +113,7 @@ public sealed class MetadataDelta
             case ClientQuotaRecord quota: Replay(quota); break;
             case ProducerIdsRecord ids: _producerIds = new(ids.NextProducerId); break;
             case ZkMigrationStateRecord state: _features = _features with { ZkMigrationState = state.ZkMigrationState }; break;
-            case NoOpRecord tagged: _kept = KeptTopicRecords.Replay(_kept, tagged); break;
+            case NoOpRecord tagged: Replay(tagged); break;
             case BeginTransactionRecord or EndTransactionRecord or AbortTransactionRecord: break;
             default:
                 if (ReplayCluster(record)) break;
@@ -152,7 +155,15 @@ public sealed class MetadataDelta
     /// <summary>A node that doesn't keep deleted topics removes their offsets and tiered objects, so no restore is complete.</summary>
     private void OnRegistered(ImmutableSortedDictionary<string, VersionRange> features)
     {
-        if (!features.ContainsKey(KeptTopicsImage.Feature)) _kept = KeptTopicsImage.Empty;
+        if (features.ContainsKey(KeptTopicsImage.Feature)) return;
+        _deletedTiered = _deletedTiered.OnPurged(_kept, _kept.ById.Keys);
+        _kept = KeptTopicsImage.Empty;
+    }
+
+    private void Replay(NoOpRecord record)
+    {
+        _deletedTiered = _deletedTiered.Replay(record, _kept);
+        _kept = KeptTopicRecords.Replay(_kept, record);
     }
 
     private void Replay(TopicRecord record)
@@ -164,7 +175,9 @@ public sealed class MetadataDelta
     private void Replay(RemoveTopicRecord record)
     {
         if (record.KeptUntilMs > 0) _kept = _kept.With(KeptTopicRecords.Read(record, Topics.Current(record.TopicId), _configs, _features));
-        RemoveConfigs(ConfigResource.Topic(Topics.Replay(record)));
+        var resource = ConfigResource.Topic(Topics.Replay(record));
+        if (_kept.Find(record.TopicId) is null) _deletedTiered = _deletedTiered.OnDeleted(record.TopicId, _configs.Of(resource));
+        RemoveConfigs(resource);
     }
 
     private void Replay(ConfigRecord record)

@@ -25,6 +25,7 @@ public sealed record MetadataImage
     public ProducerIdsImage ProducerIds { get; init; } = ProducerIdsImage.Empty;
     public SecurityImage Security { get; init; } = SecurityImage.Empty;
     internal KeptTopicsImage KeptTopics { get; init; } = KeptTopicsImage.Empty;
+    internal DeletedTieredTopics DeletedTieredTopics { get; init; } = DeletedTieredTopics.Empty;
 
     /// <summary>The part of <see cref="HeldBytes"/> for ACLs and users.</summary>
     public long AclAndUserBytes => Security.Rules.HeldBytes + Security.ScramBytes;

@@ -168,6 +168,7 @@ metadata NoOpRecord type 20 v0 flexible v0+
     TopicId         uuid
     ProducerId      int64
     CommittedEpoch  int16
+  DeletedTieredTopics  []uuid?  v0+ tag10360 =null
 
 # kept for clusters that once were on ZooKeeper
 metadata ZkMigrationStateRecord type 21 v0 flexible v0+

@@ -36,8 +36,11 @@ internal sealed record RelayLimits(long IntervalMs, long TimeoutMs, int MinBytes
 
     /// <summary>
     /// True if a broker should delete an object. It leaves those of others alone for longer, so that usually only one broker sends the
-    /// request. A time far in the future comes from a wrong clock.
+    /// request.
     /// </summary>
-    public bool IsExpired(RelayObjectName name, int nodeId, long nowMs) =>
-        Math.Abs(nowMs - name.CreatedMs) >= (name.BrokerId == nodeId ? RetentionMs : 2 * RetentionMs);
+    /// <param name="listedMs">For how long this broker has seen it. The time in its name is by another clock.</param>
+    /// <param name="isOwn">True if this process has written it.</param>
+    /// <param name="isFolderShared">True if another cluster may use the folder, and the object.</param>
+    public bool IsExpired(long listedMs, bool isOwn, bool isFolderShared) =>
+        isOwn ? listedMs >= RetentionMs : listedMs >= 2 * RetentionMs && !isFolderShared;
 }

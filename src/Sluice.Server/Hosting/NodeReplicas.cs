@@ -35,7 +35,7 @@ internal static class NodeReplicas
             Standing = seams.Standing,
             Io = seams.Io,
             Stalls = new StalledReads(seams.Log),
-            RemoteReads = parts.Tiering?.Reads,
+            Tiering = parts.Tiering,
             Relay = new StoreRelay(seams, parts.View, parts.Tiering, events.OnLaneFailed),
             OnDamageFound = partition => parts.Repairs.Add(partition),
             LagMaxMs = settings.Replication.LagMaxMs,

@@ -65,6 +65,9 @@ internal sealed class NodeStanding
     /// <summary>The same for replication through the object store.</summary>
     public Func<Instant, IEnumerable<NodeFinding>>? FindRelayFaults { get; set; }
 
+    /// <summary>The same for other clusters in the store's folder.</summary>
+    public Func<IEnumerable<NodeFinding>>? FindStoreFaults { get; set; }
+
     public void SetFindings(ImmutableArray<NodeFinding> findings) => _findings = [.. findings];
 
     /// <summary>Leaves out the sick brokers while no controller would ever restore them.</summary>

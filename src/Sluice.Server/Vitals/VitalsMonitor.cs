@@ -181,6 +181,7 @@ internal sealed class VitalsMonitor : ILaneOwner
             findings = [refusal, .. findings.Where(static finding => finding.Kind != NodeFinding.NodeDemoted)];
         if (_services.Standing.FindRefusals?.Invoke(now) is { } refusals) findings = findings.Add(refusals);
         findings = findings.AddRange(_services.Standing.FindRelayFaults?.Invoke(now) ?? []);
+        findings = findings.AddRange(_services.Standing.FindStoreFaults?.Invoke() ?? []);
         findings = findings.AddRange(CertificateExpiry.Find(verdict.Survey, _services.Settings.NodeId, agreedMs));
         _services.Standing.SetFindings(findings);
         _log.Follow(findings, now);

@@ -35,5 +35,9 @@ internal sealed record Lineage(EpochEntry[] Epochs, long StartOffset, long EndOf
     public int EpochAt(long offset) =>
         Array.FindLastIndex(Epochs, one => one.StartOffset <= offset) is >= 0 and var at ? Epochs[at].Epoch : -1;
 
+    /// <summary>Returns up to where a start mark holds for this log: not for the records of later leaders.</summary>
+    public long FindStart(StartMark mark) =>
+        Epochs.Where(one => one.Epoch > mark.Author.LeaderEpoch).Select(static one => one.StartOffset).Append(mark.Offset).Min();
+
     private long EndOf(int index) => index + 1 < Epochs.Length ? Math.Min(Epochs[index + 1].StartOffset, EndOffset) : EndOffset;
 }

@@ -8,7 +8,7 @@ namespace Sluice.Storage.Remote;
 
 /// <summary>
 /// The leader epochs and the producers at the end of a remote segment, from its trailer. With them, a follower can skip the records that
-/// its leader has only in the store, and fetch from that offset on.
+/// its leader has only in the store, and fetch from that offset on. A leader that has lost its records goes on there.
 /// </summary>
 public sealed class RemoteLogAuxState
 {
@@ -17,7 +17,7 @@ public sealed class RemoteLogAuxState
     private readonly byte[] _snapshot;
     private readonly List<ProducerEntry> _producers = [];
 
-    private RemoteLogAuxState(RemoteLog log, RemoteSegment segment, Lineage lineage)
+    internal RemoteLogAuxState(RemoteLog log, RemoteSegment segment, Lineage lineage)
     {
         _state = log.State;
         _file = new LocalStartFile(lineage.StartOffset, segment.Name.EndOffset, lineage.Epochs);

@@ -9,16 +9,18 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, MemoryAccou
     /// <summary>How many full chunks may be loaded at once, even if the cache can borrow no memory.</summary>
     public int MaxReads => (int)Math.Max(1, memory.MinimumBytes / ChunkEntry.TargetBytes / 2);
 
-    /// <summary>How many partitions had a folder when <see cref="DeleteUnknownTopics"/> last looked.</summary>
+    /// <summary>How many partitions had a folder at the last listing of the cluster's folder.</summary>
     public int FolderCount { get; private set; }
 
-    /// <summary>Learns what <see cref="DeleteUnknownTopics"/> has found in the folder of the cluster.</summary>
+    /// <summary>Learns what <see cref="ListFolders"/> has found.</summary>
     internal Action<IReadOnlyList<RemoteEntry>>? OnFoldersListed { get; set; }
 
     /// <summary>How much may be loaded at once now. With more, chunks would push each other out of the cache before their use.</summary>
     internal long MaxLoadBytes => Math.Max(MaxReads * RemoteChunk.FullMemory, memory.LimitBytes(MemoryNeed.Optional) / 8);
 
     internal IRemoteStore Store => store;
+
+    internal PresenceMarks Presence { get; } = new(store, $"{clusterId}/{PresenceMark.FolderName}");
 
     internal RemoteCache Cache { get; } = new(memory);
 
@@ -34,19 +36,29 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, MemoryAccou
 
     /// <summary>
     /// Deletes the objects of topics that no longer exist. An object stays if its author had newer metadata, because then its topic may
-    /// only be unknown here.
+    /// only be unknown here. Brokers don't use this, because an unknown topic may be that of another cluster.
     /// </summary>
     /// <param name="metadataOffset">The offset of the metadata image that <paramref name="exists"/> uses.</param>
     /// <param name="exists">Tells whether a topic has this id.</param>
     /// <returns>The number of deleted objects.</returns>
-    public int DeleteUnknownTopics(long metadataOffset, Func<Uuid, bool> exists)
+    public int DeleteUnknownTopics(long metadataOffset, Func<Uuid, bool> exists) =>
+        DeleteFolders(ListFolders().Where(one => ObjectNames.ParseTopicId(one.Name) is { } id && !exists(id)), metadataOffset);
+
+    /// <summary>Lists the folder of the cluster.</summary>
+    internal IReadOnlyList<RemoteEntry> ListFolders()
     {
-        IReadOnlyList<RemoteEntry> partitions = store.List($"{clusterId}/");
-        FolderCount = partitions.Count;
-        OnFoldersListed?.Invoke(partitions);
+        IReadOnlyList<RemoteEntry> folders = store.List($"{clusterId}/");
+        FolderCount = folders.Count;
+        OnFoldersListed?.Invoke(folders);
+        return folders;
+    }
+
+    /// <summary>Deletes the objects of some partitions, except those whose authors had newer metadata. Returns their number.</summary>
+    internal int DeleteFolders(IEnumerable<RemoteEntry> partitions, long metadataOffset)
+    {
         int count = 0;
         IOException? firstFailure = null;
-        foreach (RemoteEntry partition in partitions.Where(one => ObjectNames.ParseTopicId(one.Name) is { } id && !exists(id)))
+        foreach (RemoteEntry partition in partitions)
         {
             string folder = $"{clusterId}/{partition.Name}";
             RemoteEntry[] objects =

@@ -168,6 +168,7 @@ internal sealed partial class Partition
             _followedEpoch = NotFollowing;
             _isLossHandled = true; // No other replica has more than the leader.
         }
+        if (WaitsForStore(localId, assignment, roleChange, lane)) return;
         Submit(new LogTask((log, current) =>
         {
             var wake = new WakeList();

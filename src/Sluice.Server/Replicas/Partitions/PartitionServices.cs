@@ -35,8 +35,11 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
     /// <summary>Learns of the reads that did not get their records.</summary>
     public StalledReads Stalls { get; init; } = new(NullLogger.Instance);
 
+    /// <summary>Null if tiered storage is off.</summary>
+    public TieredStorage? Tiering { get; init; }
+
     /// <summary>Loads records from tiered storage. It is null if that is off.</summary>
-    public RemoteReads? RemoteReads { get; init; }
+    public RemoteReads? RemoteReads => Tiering?.Reads;
 
     /// <summary>Replication through the object store. Only partitions outside a node lack it.</summary>
     public StoreRelay? Relay { get; init; }

@@ -1,31 +1,37 @@
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Images;
 using Sluice.Protocol.Records;
 using Sluice.Server.Runtime;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
+using Sluice.Storage.Remote;
 
 namespace Sluice.Server.Replicas.Partitions;
 
-/// <summary>Writes the transaction markers that a partition has missed while its topic was deleted.</summary>
+/// <summary>Writes the transaction markers that a partition has missed while its topic was deleted, or lost with its disks.</summary>
 internal static class RestoredTransactions
 {
     private const int RetryMs = 1_000;
 
     /// <summary>
-    /// Writer: ends the transactions that were open at the deletion, whose coordinators send no markers any more. Each new leader does
-    /// this before its first append, or the next records of those producers would become part of the old transactions.
+    /// Writer: ends the transactions that were open at the deletion, or at the end of tiered storage. Their coordinators send no markers
+    /// any more. Each new leader does this before its first append, or the next records of those producers would become part of the old
+    /// transactions.
     /// </summary>
     public static bool TryEnd(Partition partition, PartitionLog log, Lane lane, WakeList wake)
     {
-        if (partition.Restoration?.Partition(partition.Name.Partition) is not { } restored) return true;
+        RestoredPartition? restored = partition.Restoration?.Partition(partition.Name.Partition);
+        StoreEnd? store = partition.StoreEnd;
+        long decidedEnd = Math.Max(restored?.EndOffset ?? 0, store?.DecidedEnd ?? 0);
+        if (decidedEnd == 0) return true;
         ProducerEntrySummary[] producers;
         using (log.Lock.EnterScope()) producers = [.. log.Producers];
         ProducerEntrySummary[] open =
         [
             .. from producer in producers
-               where producer.CurrentTransactionStartOffset >= 0 && producer.CurrentTransactionStartOffset < restored.EndOffset
+               where producer.CurrentTransactionStartOffset >= 0 && producer.CurrentTransactionStartOffset < decidedEnd
                orderby producer.CurrentTransactionStartOffset
                select producer,
         ];
@@ -33,7 +39,10 @@ internal static class RestoredTransactions
         using var buffers = new BufferPool();
         foreach (ProducerEntrySummary producer in open)
         {
-            byte[] marker = EncodeMarker(producer, restored.CommittedProducers.Contains(producer.ProducerId), lane.NowMs);
+            bool isCommit = producer.CurrentTransactionStartOffset < store?.DecidedEnd
+                ? store!.WasCommitted(producer.ProducerId)
+                : restored!.CommittedProducers.Contains(producer.ProducerId);
+            byte[] marker = EncodeMarker(producer, isCommit, lane.NowMs);
             NativeBuffer buffer = buffers.RentExact(marker.Length);
             marker.CopyTo(buffer.Span);
             Check.That(RecordBatchHeader.TryRead(buffer.Span, out RecordBatchHeader header));

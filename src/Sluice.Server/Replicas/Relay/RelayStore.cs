@@ -20,12 +20,16 @@ internal sealed class RelayStore
     private readonly RelayCounters _counters;
     private readonly string _folder;
     private readonly int _nodeId;
+    private readonly int _firstNumber;
     private int _number;
 
     public RelayStore(NodeSeams seams, BrokerView view, RelayCounters counters, Action<Lane, Exception> fault)
     {
         _store = RemoteStores.Open(view.Settings, seams, isShortLived: true)!;
         (_seams, _counters, _folder, _nodeId) = (seams, counters, $"{view.ClusterId}/{FolderName}", view.NodeId);
+
+        // The numbers tell this process's objects from those of an earlier run, or of another cluster's broker with the same id.
+        _firstNumber = _number = (int)(view.Image.Cluster.Broker(_nodeId)?.IncarnationId.Low ?? 0);
         Writers = new RemoteLanes(seams.Scheduler, "relay-writer", count: 0, fault);
         Readers = new RemoteLanes(seams.Scheduler, "relay-reader", count: 0, fault);
         Sweepers = new RemoteLanes(seams.Scheduler, "relay-sweeper", count: 0, fault);
@@ -37,11 +41,12 @@ internal sealed class RelayStore
 
     public RemoteLanes Sweepers { get; }
 
-    /// <summary>The time that most nodes agree on, so that one wrong clock deletes no young objects.</summary>
-    public long AgreedTimeMs(Lane lane) => _seams.Standing.AgreedTimeMs(lane.Now, lane.NowMs);
+    /// <summary>Only for the relay lane. Release 0.4 deletes by the time in the name, so it is the one that most agree on.</summary>
+    public RelayObjectName NextName(Lane lane) => new(_seams.Standing.AgreedTimeMs(lane.Now, lane.NowMs), _nodeId, unchecked(_number++));
 
-    /// <summary>Only for the relay lane.</summary>
-    public RelayObjectName NextName(Lane lane) => new(AgreedTimeMs(lane), _nodeId, _number++);
+    /// <summary>True if <see cref="NextName"/> has given the name. Only for the relay lane.</summary>
+    public bool IsOwn(RelayObjectName name) =>
+        name.BrokerId == _nodeId && unchecked((uint)(name.Number - _firstNumber) < (uint)(_number - _firstNumber));
 
     public string? Write(RelayObjectName name, byte[] bytes, int length) => Call(RelayCall.Put, () =>
     {

@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Replication.Relay;
+using Sluice.Server.Replicas.Tiering;
 
 namespace Sluice.Server.Replicas.Relay;
 
@@ -8,12 +9,13 @@ namespace Sluice.Server.Replicas.Relay;
 /// Deletes old objects. It goes by a listing, so it also finds those of earlier runs, of failed uploads, and of brokers that never come
 /// back. Owned by the relay lane.
 /// </summary>
-internal sealed class RelaySweep(RelayStore store, RelayHealth health, RelayLimits limits, int nodeId)
+internal sealed class RelaySweep(RelayStore store, RelayHealth health, RelayLimits limits, StorePresence presence)
 {
     public const int Lanes = 4;
 
     private const int SweepsPerRetention = 5;
 
+    private Dictionary<RelayObjectName, Instant> _firstListedAt = [];
     private Instant _dueAt;
     private int _runningJobs;
     private string? _failure;
@@ -35,7 +37,7 @@ internal sealed class RelaySweep(RelayStore store, RelayHealth health, RelayLimi
             lane.Post(_ =>
             {
                 IsWanted |= names.Count > 0 || failure is not null;
-                DeleteExpired(names, lane);
+                if (failure is null) DeleteExpired(names, lane);
                 OnJobEnded(failure);
             });
         });
@@ -43,8 +45,10 @@ internal sealed class RelaySweep(RelayStore store, RelayHealth health, RelayLimi
 
     private void DeleteExpired(List<RelayObjectName> names, Lane lane)
     {
-        long nowMs = store.AgreedTimeMs(lane);
-        names.RemoveAll(name => !limits.IsExpired(name, nodeId, nowMs));
+        Instant now = lane.Now;
+        _firstListedAt = names.Distinct().ToDictionary(static name => name, name => _firstListedAt.GetValueOrDefault(name, now));
+        bool isShared = presence.Strangers is { MayBeAlive: true };
+        names.RemoveAll(name => !limits.IsExpired(now.MsSince(_firstListedAt[name]), store.IsOwn(name), isShared));
         foreach (RelayObjectName[] share in names.Chunk((names.Count / Lanes) + 1))
         {
             _runningJobs++;

@@ -26,6 +26,7 @@ internal sealed class StoreRelay
     private readonly PublishedView _view;
     private readonly Action<Lane, Exception> _fault;
     private readonly MemoryAccount? _memory;
+    private readonly StorePresence? _presence;
     private (Lane Lane, RelayRounds Rounds)? _running;
     private int _readers = TransferLanes;
     private bool _isStopped;
@@ -40,7 +41,7 @@ internal sealed class StoreRelay
             .Within(view.Current.Settings.Replication.LagMaxMs);
         seams.Standing.FindRelayFaults = new RelayFindings(this, view).Find;
         if (tiering is null) return;
-        _memory = seams.Memory.StoreReplication;
+        (_memory, _presence) = (seams.Memory.StoreReplication, tiering.Presence);
         IsConfigured = !string.IsNullOrEmpty(view.Current.Settings.Rack);
 
         // Objects can outlast the last topic that asked for them, and the process that wrote them.
@@ -75,6 +76,7 @@ internal sealed class StoreRelay
     {
         bool hasChanged = Topics.Follow(_view.Current, delta);
         if (!IsConfigured) return false;
+        _presence!.IsRelaying = Topics.Partitions.Length > 0;
 
         // Each leader brings its own objects, and a download that waits for a lane would count as a slow store.
         int readers = Math.Max(TransferLanes, 2 * _view.Current.Image.Cluster.Brokers.Count);
@@ -142,6 +144,6 @@ internal sealed class StoreRelay
         Store = new RelayStore(_seams, _view.Current, Counters, _fault);
         var uploader = new RelayUploader(Store, Health, Limits, _memory!, lane);
         var probe = new RelayProbe(Store, Health, Limits, _seams.Scheduler.Time);
-        return (lane, new RelayRounds(Limits, uploader, probe, new RelaySweep(Store, Health, Limits, _view.Current.NodeId)));
+        return (lane, new RelayRounds(Limits, uploader, probe, new RelaySweep(Store, Health, Limits, _presence!)));
     }
 }

@@ -15,6 +15,7 @@ internal sealed class StoreHealth(ILogger log)
     private readonly HashSet<Partition?> _failed = []; // null stands for the sweep; also the lock
     private Instant? _readFailedAt;
     private bool _readsFail;
+    private bool _presenceFails;
     private volatile bool _isFailing;
 
     public bool IsFailing => _isFailing;
@@ -26,6 +27,16 @@ internal sealed class StoreHealth(ILogger log)
         {
             if (hasFailed) _failed.Add(partition);
             else _failed.Remove(partition);
+            Judge();
+        }
+    }
+
+    /// <summary>Takes the result of a look at the presence marks. Without one, the broker uploads nothing.</summary>
+    public void OnPresenceChecked(bool hasFailed)
+    {
+        lock (_failed)
+        {
+            _presenceFails = hasFailed;
             Judge();
         }
     }
@@ -53,7 +64,7 @@ internal sealed class StoreHealth(ILogger log)
 
     private void Judge()
     {
-        bool isFailing = _readsFail || _failed.Count > 0;
+        bool isFailing = _readsFail || _presenceFails || _failed.Count > 0;
         if (isFailing == _isFailing) return;
         _isFailing = isFailing;
         if (isFailing) log.StoreFails();

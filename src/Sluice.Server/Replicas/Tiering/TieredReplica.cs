@@ -19,6 +19,7 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
     private bool _listsAll;
     private bool _isBusy;
     private bool _isThrottled;
+    private bool _isHeldBack; // the round could change nothing, because another cluster may need the objects
     private bool _goesOn; // the round has made progress, and there may be more to do
     private bool _hasFailed;
 
@@ -35,7 +36,8 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
         if (_isBusy || partition.IsRetired || partition.Role == PartitionRole.Offline) return false;
         int epoch = mayLead ? partition.LeaderEpoch : -1;
         bool isNewLeader = epoch >= 0 && epoch != _leaderEpoch;
-        bool isUrgent = _goesOn || isNewLeader || (_isThrottled && tiering.CopyQuota.TryTake(0));
+        bool isReleased = _isHeldBack && tiering.Presence.MayChange(partition.TopicId);
+        bool isUrgent = _goesOn || isNewLeader || isReleased || (_isThrottled && tiering.CopyQuota.TryTake(0));
         if (!isUrgent && now < _dueAt) return false;
         _dueAt = now.PlusMs(intervalMs);
         Steps.NowMs = nowMs;
@@ -47,7 +49,8 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
         if (isIdle && !_listsAll) return false;
         _pause.OnListing(isIdle);
         if (_listsAll) _listedAllAt = now;
-        (_begunAt, _leaderEpoch, _goesOn, _isThrottled, _isBusy) = (now, epoch, false, false, true);
+        (_begunAt, _leaderEpoch, _isBusy) = (now, epoch, true);
+        _goesOn = _isThrottled = _isHeldBack = false;
         return true;
     }
 
@@ -60,9 +63,10 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
         MetadataImage image = tiering.View.Image;
         if (image.Topics.Find(partition.TopicId) is null) return false;
         var author = new ObjectAuthor(_leaderEpoch, image.Provenance.Offset);
-        bool hasRepaired = Copy(() => Steps.Repair(author.MetadataOffset, () => !partition.IsRetired, MayCopy));
+        _isHeldBack = !tiering.Presence.MayChange(partition.TopicId);
+        bool hasRepaired = !_isHeldBack && Copy(() => Steps.Repair(author.MetadataOffset, () => !partition.IsRetired, MayCopy));
         if (hasRepaired) return false; // the listing lacks the new copy
-        if (IsLeader() && attempts.Try(RemoteWork.Copy, partition, () => Steps.RequireNoLaterLeader(author)))
+        if (!_isHeldBack && IsLeader() && attempts.Try(RemoteWork.Copy, partition, () => Steps.RequireNoLaterLeader(author)))
         {
             _hasFailed |= !attempts.Try(RemoteWork.Delete, partition, () => Delete(author));
             Copy(() => Steps.Upload(author, IsLeader, MayCopy));

@@ -30,6 +30,11 @@ internal sealed class TieredStorage
         CopyQuota = new RemoteQuota(_scheduler.Time, () => Settings.Long("remote.log.manager.copy.max.bytes.per.second"));
         var fetchQuota = new RemoteQuota(_scheduler.Time, () => Settings.Long("remote.log.manager.fetch.max.bytes.per.second"));
         Reads = new RemoteReads(this, fetchQuota, _scheduler.Time);
+        long intervalMs = Settings.Long("remote.log.manager.task.interval.ms");
+        Presence = new StorePresence(this, intervalMs, _scheduler.Time);
+        Sweep = new DeletedTopicSweep(this, intervalMs);
+        WriteCheckpoints = housekeeping.WriteCheckpoints;
+        seams.Standing.FindStoreFaults = new StoreFindings(this).Find;
         _schedule = new TieringSchedule(this, housekeeping, hasSession);
     }
 
@@ -52,6 +57,13 @@ internal sealed class TieredStorage
     public RemoteQuota CopyQuota { get; }
 
     public RemoteReads Reads { get; }
+
+    public StorePresence Presence { get; }
+
+    public DeletedTopicSweep Sweep { get; }
+
+    /// <inheritdoc cref="Housekeeping.WriteCheckpoints(Action)"/>
+    public Action<Action> WriteCheckpoints { get; }
 
     /// <summary>Returns null if tiered storage is off.</summary>
     public static TieredStorage? Create(

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Sluice.Server.Replicas.Tiering;
 
-/// <summary>What is logged about tiered storage: events 260 to 265.</summary>
+/// <summary>What is logged about tiered storage: events 260 to 267.</summary>
 internal static partial class TieringLogMessages
 {
     [LoggerMessage(260, LogLevel.Warning, "Tiered storage could not {Work} {Subject}, and will try again: {Reason}")]
@@ -25,4 +25,13 @@ internal static partial class TieringLogMessages
 
     [LoggerMessage(265, LogLevel.Information, "Tiered storage works again.")]
     public static partial void StoreWorksAgain(this ILogger log);
+
+    [LoggerMessage(266, LogLevel.Warning,
+        "{Partition} had lost records that tiered storage has, and goes on at the end of those, at offset {Offset}. Any later records "
+        + "are lost. Move consumer groups that had read further back to that offset.")]
+    public static partial void LeaderWentOnFromStore(this ILogger log, TopicPartition partition, long offset);
+
+    [LoggerMessage(267, LogLevel.Warning,
+        "{Partition} serves no clients until tiered storage works, because its log may have lost records that only the store has.")]
+    public static partial void LeaderWaitsForStore(this ILogger log, TopicPartition partition);
 }

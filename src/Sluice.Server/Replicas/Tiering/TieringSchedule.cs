@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Images;
 using Sluice.Server.Replicas.Background;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
@@ -22,7 +23,7 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
     private readonly Dictionary<Partition, TieredReplica> _replicas = [];
     private readonly long _intervalMs = tiering.Settings.Long("remote.log.manager.task.interval.ms");
     private (HostedTopics? Topics, TopicLogSettings? Settings) _seen;
-    private DeletedTopicSweep? _sweep;
+    private (KeptTopicsImage? Image, bool HasTiered) _kept;
     private volatile bool _isStopped;
 
     private Lane Lane => housekeeping.Lane;
@@ -40,7 +41,16 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
         tiering.Attempts.Health.Expire(Lane.Now);
         tiering.Attempts.Progress.Expire(Lane.Now);
         foreach (TieredReplica replica in _replicas.Values.OrderBy(static one => one.CopiedAt)) TryBegin(replica);
-        (_sweep ??= new DeletedTopicSweep(tiering, _intervalMs)).BeginIfDue(view.Image, Lane);
+        tiering.Sweep.BeginIfDue(view.Image, Lane);
+        bool needsStore = _replicas.Count > 0 || tiering.Sweep.NeedsPresence || HasTiered(view.Image.KeptTopics);
+        tiering.Presence.LookIfDue(view.Image, needsStore, Lane);
+    }
+
+    private bool HasTiered(KeptTopicsImage kept)
+    {
+        if (!ReferenceEquals(kept, _kept.Image))
+            _kept = (kept, kept.ById.Values.Any(static topic => DeletedTieredTopics.MayHaveObjects(topic.Configs)));
+        return _kept.HasTiered;
     }
 
     private void FindReplicas(BrokerView view)

@@ -77,15 +77,21 @@ public sealed class RelayRuleTests
         Assert.Equal(pauseMs, Limits.NextRoundMs(mib << 20, elapsedMs: 250));
 
     [Theory]
-    [InlineData("700001_1_0.batches", false)]
+    [InlineData(299_999, true, false, false)]
+    [InlineData(300_000, true, true, true)]
+    [InlineData(599_999, false, false, false)]
+    [InlineData(600_000, false, false, true)]
+    [InlineData(long.MaxValue, false, true, false)]
+    public void A_broker_deletes_its_own_objects_first_and_never_those_of_another_cluster(
+        long listedMs, bool isOwn, bool isFolderShared, bool isDeleted) =>
+        Assert.Equal(isDeleted, Limits.IsExpired(listedMs, isOwn, isFolderShared));
+
+    [Theory]
     [InlineData("700000_1_-5.batches", true)]
-    [InlineData("400001_2_0.batches", false)]
-    [InlineData("400000_2_0.batches", true)]
-    [InlineData("9223372036854775807_2_0.batches", true)]
     [InlineData("0_1_0.segment", false)]
     [InlineData("0_1.batches", false)]
-    public void A_broker_deletes_its_own_objects_first_and_never_those_of_strangers(string name, bool isDeleted) =>
-        Assert.Equal(isDeleted, RelayObjectName.Parse(name) is { } parsed && Limits.IsExpired(parsed, nodeId: 1, nowMs: 1_000_000));
+    public void Only_names_that_brokers_write_count(string name, bool counts) =>
+        Assert.Equal(counts, RelayObjectName.Parse(name) is not null);
 
     /// <summary>The leader appends ten records a second, and the follower fetches once a second, from 2 s behind.</summary>
     [Theory]

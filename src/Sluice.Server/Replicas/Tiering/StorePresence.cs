@@ -1,0 +1,112 @@
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Metadata.Images;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Server.Replicas.Tiering;
+
+/// <summary>
+/// Keeps this broker's <see cref="PresenceMark"/> in the store while the broker needs that, and watches the <see cref="Strangers"/> there.
+/// The housekeeping lane owns it between looks, and a reader during one: copiers may all be busy for minutes. Any lane may read the result.
+/// </summary>
+internal sealed class StorePresence(TieredStorage tiering, long intervalMs, TimeProvider time)
+{
+    private const int MaxPeriodMs = 60_000;
+    private const int MinPatienceMs = 3_000;
+
+    private readonly long _periodMs = Math.Min(2 * Math.Min(intervalMs, MaxPeriodMs), MaxPeriodMs);
+    private volatile Strangers? _strangers;
+    private PresenceMark? _own;
+    private Instant _dueAt;
+    private long _writes;
+    private bool _mayHaveMark;
+    private bool _wasNeeded;
+    private bool _isLookWanted;
+    private bool _isBusy;
+
+    /// <summary>Null while this broker has no mark.</summary>
+    public Strangers? Strangers => _strangers;
+
+    /// <summary>True while replicas here replicate through the store.</summary>
+    public bool IsRelaying { get; set; }
+
+    private PresenceMarks Marks => tiering.Tier.Presence;
+
+    /// <summary>True if this broker may add and delete objects of a topic.</summary>
+    public bool MayChange(Uuid topicId) => _strangers?.MayChange(topicId) ?? false;
+
+    /// <summary>The folder has marks. They may be left over, or show another cluster, even if this broker needs none.</summary>
+    public void OnMarksListed() => _isLookWanted = true;
+
+    /// <summary>Only for a broker that has registered.</summary>
+    public void LookIfDue(MetadataImage image, bool isNeeded, Lane lane)
+    {
+        isNeeded |= IsRelaying;
+        if (_isBusy || !(isNeeded || _mayHaveMark || _isLookWanted) || (lane.Now < _dueAt && isNeeded == _wasNeeded)) return;
+        if (image.Cluster.Broker(tiering.View.NodeId) is not { } broker) return;
+        _own ??= new PresenceMark(broker.Id, (int)Math.Max(MinPatienceMs, 2 * _periodMs), broker.IncarnationId);
+        if (!IsRegistered(_own.Value, image))
+        {
+            _strangers = null; // another process has taken over, and waits until this one is silent
+            return;
+        }
+
+        (_isBusy, _wasNeeded) = (true, isNeeded);
+        Instant began = lane.Now;
+        tiering.Readers.Run(() =>
+        {
+            bool succeeded = tiering.Attempts.Try(RemoteWork.List, partition: null, () => Look(_own.Value, image, isNeeded));
+            if (succeeded) tiering.Attempts.Try(RemoteWork.Delete, partition: null, () => Tidy(_own.Value, isNeeded));
+            else _strangers = _strangers?.AfterFailure();
+            lane.Post(_ => OnLooked(succeeded, began));
+        });
+    }
+
+    private static bool IsRegistered(PresenceMark mark, MetadataImage image) =>
+        image.Cluster.Broker(mark.BrokerId)?.IncarnationId == mark.IncarnationId;
+
+    private void OnLooked(bool succeeded, Instant began)
+    {
+        if (!tiering.Attempts.IsStopping) tiering.Attempts.Health.OnPresenceChecked(hasFailed: !succeeded);
+        bool isCalm = succeeded && _strangers is not { MayBeAlive: true };
+        _dueAt = began.PlusMs(isCalm ? _periodMs : _periodMs / 2);
+        _isLookWanted &= !succeeded;
+        _isBusy = false;
+    }
+
+    private void Look(PresenceMark own, MetadataImage image, bool isNeeded)
+    {
+        Instant began = Clock.Now(time);
+        Dictionary<PresenceMark, long> marks = Marks.List();
+        _mayHaveMark = marks.ContainsKey(own);
+        if (!_mayHaveMark)
+        {
+            _strangers = null; // if a stranger has taken this broker for gone, the stranger is first now
+            if (!isNeeded && marks.Keys.All(mark => IsRegistered(mark, image))) return;
+            Write(own, image);
+            marks = Marks.List();
+        }
+
+        Dictionary<PresenceMark, PresenceContent?> found = marks.Where(mark => !IsRegistered(mark.Key, image))
+            .ToDictionary(static mark => mark.Key, mark => Marks.Read(mark.Key, listedBytes: mark.Value));
+        _strangers = Strangers.After(_strangers, found, began, Clock.Now(time));
+        if (_strangers.MayBeAlive) Write(own, image);
+    }
+
+    private void Write(PresenceMark own, MetadataImage image)
+    {
+        _mayHaveMark = true;
+        Marks.Write(own, ++_writes, [.. image.Topics.ById.Keys, .. image.KeptTopics.ById.Keys]);
+    }
+
+    /// <summary>A store that refuses deletions must still get the uploads, so these are no part of the look.</summary>
+    private void Tidy(PresenceMark own, bool isNeeded)
+    {
+        if (_strangers is not { } strangers) return;
+        foreach (Stranger gone in strangers.All.Where(static stranger => stranger.IsGone)) Marks.Delete(gone.Mark);
+        if (isNeeded || strangers.MayBeAlive) return;
+        _strangers = null;
+        Marks.Delete(own);
+        _mayHaveMark = false;
+    }
+}

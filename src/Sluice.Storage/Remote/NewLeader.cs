@@ -1,0 +1,32 @@
+using Sluice.Storage.Logs;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>What <see cref="StoreEndRules"/> need to know of a replica that was elected.</summary>
+/// <param name="LeaderEpoch">The epoch in which it will lead.</param>
+/// <param name="IsUnclean">True if the election was unclean.</param>
+/// <param name="IsConfirmed">True if it has led, or has had all committed records of a leader, since its log was opened.</param>
+internal readonly record struct NewLeader(int LeaderEpoch, bool IsUnclean, bool IsConfirmed)
+{
+    /// <summary>True if the log has no records, and nothing shows that it should have none.</summary>
+    public bool IsBlank { get; init; }
+
+    /// <summary>True after a power cut, and for a log that is shorter than it was, or from a backup.</summary>
+    public bool MayHaveLostEnd { get; init; }
+
+    /// <summary>Only decided transactions are uploaded. So if one of them is open, its marker was lost.</summary>
+    public bool HasOpenRemoteTransaction { get; init; }
+
+    /// <summary>Adds what a log shows. Under its lock.</summary>
+    public NewLeader With(PartitionLog log) => this with
+    {
+        IsBlank = IsBlankLog(log),
+        MayHaveLostEnd = log.FirstLostOffset is not null || log.Opening is { IsRestored: true } or { CleanShutdown: false, IsSameBoot: false },
+        HasOpenRemoteTransaction = log.BeginsRemotely && log.Producers.Any(producer =>
+            producer.CurrentTransactionStartOffset >= 0 && producer.CurrentTransactionStartOffset < log.LocalStartOffset),
+    };
+
+    /// <summary>A log that has led, or that retention has emptied, still has a leader epoch, and ends where it starts.</summary>
+    public static bool IsBlankLog(PartitionLog log) =>
+        log is { SizeBytes: 0, BeginsRemotely: false } && (log.LatestEpoch < 0 || log.LogStartOffset < log.LogEndOffset);
+}
