@@ -109,6 +109,7 @@ public class ProducerConfig : ClientConfig
             Acks = (short)Values.Choice<Acks>("acks"),
             BatchSize = (int)Math.Min(Values.Int("batch.size"), largestBatch),
             Linger = Values.Duration("linger.ms"),
+            AlwaysLingers = Values.IsSet("linger.ms"),
             BufferMemory = (long)Values.Effective("buffer.memory")!,
             MaxBlock = Values.Duration("max.block.ms"),
             MaxRequestSize = maxRequestSize,

@@ -17,6 +17,9 @@ internal sealed record ProducerSettings : ClientSettings
     /// <summary><c>linger.ms</c></summary>
     public TimeSpan Linger { get; init; } = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>True if <c>linger.ms</c> was set. Then it also holds for an awaited record on an idle connection.</summary>
+    public bool AlwaysLingers { get; init; }
+
     /// <summary><c>buffer.memory</c></summary>
     public long BufferMemory { get; init; } = 32 << 20;
 

@@ -101,16 +101,22 @@ internal sealed class BrokerConnection : IAsyncDisposable
     /// Sends a request. The result is the task of its response. Requests are sent in the order of the calls. A canceled call has sent
     /// nothing.
     /// </summary>
-    public async ValueTask<Task<ResponseFrame>> SendAsync(RequestFrame request, TimeSpan timeout, CancellationToken cancellationToken)
+    public ValueTask<Task<ResponseFrame>> SendAsync(RequestFrame request, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var response = new PromisedResponse();
+        return response.AfterAsync(SendAsync(request, response, timeout, cancellationToken));
+    }
+
+    /// <summary>The same without a task for the response. If it throws, <paramref name="pending"/> may get an outcome or not.</summary>
+    public async ValueTask SendAsync(RequestFrame request, PendingResponse pending, TimeSpan timeout, CancellationToken cancellationToken)
     {
         await _thread.Enter();
         await _sending.WaitAsync(cancellationToken).Stay();
         try
         {
             if (Login is { } login) await login.RenewIfDueAsync(cancellationToken).Stay();
-            Task<ResponseFrame> response = await SendInTurnAsync(request, timeout).Stay();
-            Login?.OnSent(request.Key, response, timeout);
-            return response;
+            await SendInTurnAsync(request, pending, timeout).Stay();
+            Login?.OnSent(request.Key, timeout);
         }
         finally
         {
@@ -119,21 +125,14 @@ internal sealed class BrokerConnection : IAsyncDisposable
     }
 
     /// <summary>Sends a request for a caller that knows that nobody else sends now, such as a login.</summary>
-    public async ValueTask<Task<ResponseFrame>> SendInTurnAsync(RequestFrame request, TimeSpan timeout)
+    public ValueTask<Task<ResponseFrame>> SendInTurnAsync(RequestFrame request, TimeSpan timeout)
     {
-        PendingResponse? pending = null;
-        try
-        {
-            pending = _responses.TryAdd(timeout) ?? throw Lost();
-            await WriteAsync(request, pending.CorrelationId).Stay();
-            return pending.Task;
-        }
-        catch
-        {
-            pending?.Task.Abandon(); // a broker can respond before it has got the whole request
-            throw;
-        }
+        var response = new PromisedResponse();
+        return response.AfterAsync(SendInTurnAsync(request, response, timeout));
     }
+
+    /// <inheritdoc cref="ResponseQueue.WhenEmpty"/>
+    public Task WhenResponded() => _responses.WhenEmpty();
 
     /// <summary>Logs in again if that is due. Sending does so too, but then a failure doesn't tell that nothing was sent.</summary>
     public async ValueTask RenewSessionAsync(CancellationToken cancellationToken)
@@ -194,6 +193,9 @@ internal sealed class BrokerConnection : IAsyncDisposable
 
     private KafkaException Lost() => ClientErrors.ConnectionLost(Address, _responses.End!);
 
+    private ValueTask SendInTurnAsync(RequestFrame request, PendingResponse pending, TimeSpan timeout) =>
+        _responses.TryAdd(pending, timeout) ? WriteAsync(request, pending.CorrelationId) : ValueTask.FromException(Lost());
+
     /// <summary>Can't be canceled, because nobody can take back part of a request. It ends if the broker doesn't read it in time.</summary>
     private async ValueTask WriteAsync(RequestFrame request, int correlationId)
     {
@@ -230,7 +232,9 @@ internal sealed class BrokerConnection : IAsyncDisposable
         {
             while (true)
             {
-                (int size, int correlationId) = await reader.ReadHeadAsync().Stay();
+                int size;
+                int correlationId;
+                while (!reader.TryReadHead(out size, out correlationId)) reader.OnReceived(await reader.ReceiveAsync().Stay());
                 CheckHead(size, correlationId);
                 using IDisposable? reserved = ReserveMemory?.Invoke(size);
                 if (ReserveMemory is null || reserved is not null)
@@ -239,7 +243,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
                     continue;
                 }
                 await reader.SkipRestAsync(size).Stay();
-                _responses.Take()?.TrySetException(ClientErrors.NoMemory(Address, size));
+                _responses.Take()?.OnFailure(ClientErrors.NoMemory(Address, size));
             }
         }
 #pragma warning disable CA1031 // Whatever a stream throws ends the connection.
@@ -267,7 +271,8 @@ internal sealed class BrokerConnection : IAsyncDisposable
             OnServed?.Invoke(Address);
         }
         // Nobody waits for it if the connection has ended meanwhile.
-        if (_responses.Take()?.TrySetResult(response) != true) response.Dispose();
+        if (_responses.Take() is { } pending) pending.OnResponse(response);
+        else response.Dispose();
     }
 
     /// <summary>Closes the connection, and lets all its requests fail.</summary>
@@ -285,6 +290,6 @@ internal sealed class BrokerConnection : IAsyncDisposable
         {
             // Nothing more can be done with the stream.
         }
-        foreach (PendingResponse one in lost) one.TrySetException(reason);
+        foreach (PendingResponse one in lost) one.OnFailure(reason);
     }
 }

@@ -1,11 +1,18 @@
 namespace Sluice.Connections;
 
-/// <summary>A request that was sent and whose response is awaited.</summary>
-/// <param name="correlationId">The number that the response must repeat.</param>
-/// <param name="deadline">When to give up, as a timestamp of the clock.</param>
-internal sealed class PendingResponse(int correlationId, long deadline) : Promise<ResponseFrame>
+/// <summary>
+/// Gets the outcome of a request that was sent. One of its methods is called once, on any thread. They must neither block nor throw.
+/// </summary>
+internal abstract class PendingResponse
 {
-    public int CorrelationId => correlationId;
+    /// <summary>The number that the response must repeat. It belongs to the <see cref="ResponseQueue"/>.</summary>
+    public int CorrelationId { get; set; }
 
-    public long Deadline => deadline;
+    /// <summary>When to give up, as a timestamp of the clock. It belongs to the <see cref="ResponseQueue"/>.</summary>
+    public long Deadline { get; set; }
+
+    /// <param name="response">The receiver has to dispose it.</param>
+    public abstract void OnResponse(ResponseFrame response);
+
+    public abstract void OnFailure(Exception failure);
 }

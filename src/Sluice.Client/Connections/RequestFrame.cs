@@ -19,10 +19,21 @@ internal sealed class RequestFrame
     private readonly List<Block> _blocks = [];
     private int _blockBytes;
 
-    public RequestFrame(ApiKey key, short version, string clientId)
+    public RequestFrame(ApiKey key, short version, string clientId) => Begin(key, version, clientId);
+
+    public ApiKey Key { get; private set; }
+
+    public short Version { get; private set; }
+
+    /// <summary>Writes the message behind the header.</summary>
+    public WireWriter Writer { get; } = new();
+
+    /// <summary>Begins a request. The frame may have held another one, which was sent.</summary>
+    public void Begin(ApiKey key, short version, string clientId)
     {
-        Key = key;
-        Version = version;
+        (Key, Version, _blockBytes) = (key, version, 0);
+        _blocks.Clear();
+        Writer.Reset();
         Writer.ReserveInt32(); // the size of what follows
         Writer.WriteInt16((short)key);
         Writer.WriteInt16(version);
@@ -30,13 +41,6 @@ internal sealed class RequestFrame
         Writer.WriteNullableString(clientId, flexible: false); // also in flexible headers
         if (HeaderVersions.Request(key, version) >= 2) Writer.WriteUnsignedVarint(0);
     }
-
-    public ApiKey Key { get; }
-
-    public short Version { get; }
-
-    /// <summary>Writes the message behind the header.</summary>
-    public WireWriter Writer { get; } = new();
 
     /// <summary>Appends bytes, without copying them if there are many.</summary>
     public void WriteBlock(ArraySegment<byte> bytes)

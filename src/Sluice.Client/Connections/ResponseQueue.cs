@@ -15,6 +15,7 @@ internal sealed class ResponseQueue : IAsyncDisposable
     private readonly ITimer _timer;
     private readonly Lock _lock = new(); // for everything below
     private readonly Queue<PendingResponse> _pending = new();
+    private Promise? _emptied;
     private KafkaException? _end;
     private int _nextCorrelationId;
     private long _writeDeadline = None;
@@ -72,17 +73,23 @@ internal sealed class ResponseQueue : IAsyncDisposable
         return false;
     }
 
-    /// <summary>Adds a request that is written next. Returns null if the queue has ended.</summary>
-    public PendingResponse? TryAdd(TimeSpan timeout)
+    /// <summary>Adds a request that is written next. Returns false if the queue has ended.</summary>
+    public bool TryAdd(PendingResponse pending, TimeSpan timeout)
     {
         lock (_lock)
         {
-            if (!TryBeginWrite(timeout)) return null;
-            var pending = new PendingResponse(_nextCorrelationId, _writeDeadline);
+            if (!TryBeginWrite(timeout)) return false;
+            (pending.CorrelationId, pending.Deadline) = (_nextCorrelationId, _writeDeadline);
             _nextCorrelationId = (_nextCorrelationId + 1) & int.MaxValue;
             _pending.Enqueue(pending);
-            return pending;
+            return true;
         }
+    }
+
+    /// <summary>Ends when no response is left to wait for.</summary>
+    public Task WhenEmpty()
+    {
+        lock (_lock) return _pending.Count == 0 ? Task.CompletedTask : (_emptied ??= new Promise()).Task;
     }
 
     /// <summary>Watches a request without a response that is written next. Returns false if the queue has ended.</summary>
@@ -115,7 +122,9 @@ internal sealed class ResponseQueue : IAsyncDisposable
         lock (_lock)
         {
             _lastUse = _time.GetTimestamp();
-            return _pending.TryDequeue(out PendingResponse? pending) ? pending : null;
+            _pending.TryDequeue(out PendingResponse? pending);
+            if (_pending.Count == 0) OnEmpty();
+            return pending;
         }
     }
 
@@ -128,6 +137,7 @@ internal sealed class ResponseQueue : IAsyncDisposable
             _end = reason;
             PendingResponse[] lost = [.. _pending];
             _pending.Clear();
+            OnEmpty();
             return lost;
         }
     }
@@ -156,6 +166,12 @@ internal sealed class ResponseQueue : IAsyncDisposable
         }
         if (isIdle) _onIdle();
         else _onTimeout();
+    }
+
+    private void OnEmpty()
+    {
+        _emptied?.TrySetResult();
+        _emptied = null;
     }
 
     private long ToTimestamps(TimeSpan duration) => (long)(duration.TotalSeconds * _time.TimestampFrequency);

@@ -24,25 +24,29 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
     private int _start;
     private int _end;
 
-    /// <summary>Waits for the next response, and reads its size and its correlation id. There is no memory for it yet.</summary>
-    /// <exception cref="IOException">The connection ended.</exception>
-    public async ValueTask<(int Size, int CorrelationId)> ReadHeadAsync()
+    /// <summary>Reads the size and the correlation id of the next response, if they have arrived. There is no memory for it yet.</summary>
+    public bool TryReadHead(out int size, out int correlationId)
     {
-        while (_end - _start < HeadBytes)
-        {
-            if (_start > 0)
-            {
-                _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
-                _end -= _start;
-                _start = 0;
-            }
-            int read = await stream.ReadAsync(_buffer.AsMemory(_end), closed).Stay();
-            if (read == 0) throw ClosedByBroker();
-            _end += read;
-        }
-        return (BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start)),
-            BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start + sizeof(int))));
+        bool hasHead = _end - _start >= HeadBytes;
+        size = hasHead ? BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start)) : 0;
+        correlationId = hasHead ? BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start + sizeof(int))) : 0;
+        return hasHead;
     }
+
+    /// <summary>
+    /// Waits for more of a head. Pass the result to <see cref="OnReceived"/>. The two are apart because an asynchronous method would be
+    /// allocated for each response.
+    /// </summary>
+    public ValueTask<int> ReceiveAsync()
+    {
+        _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
+        _end -= _start;
+        _start = 0;
+        return stream.ReadAsync(_buffer.AsMemory(_end), closed);
+    }
+
+    /// <exception cref="IOException">The connection ended.</exception>
+    public void OnReceived(int bytes) => _end += bytes > 0 ? bytes : throw ClosedByBroker();
 
     /// <summary>Reads the response whose size was read.</summary>
     /// <exception cref="IOException">The connection ended.</exception>

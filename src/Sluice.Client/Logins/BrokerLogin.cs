@@ -25,16 +25,14 @@ internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions ve
     private TimeSpan _renewAt = TimeSpan.MaxValue;
     private TimeSpan _notBefore;
     private Task _renewal = Task.CompletedTask;
-    private Task _lastResponse = Task.CompletedTask;
     private bool _mayWaitPastEnd;
 
     /// <exception cref="KafkaException">The login has failed.</exception>
     public Task LogInAsync(CancellationToken cancellationToken) => LogInAsync(isRenewal: false, cancellationToken);
 
-    public void OnSent(ApiKey key, Task response, TimeSpan timeout)
+    public void OnSent(ApiKey key, TimeSpan timeout)
     {
         if (_renewAt == TimeSpan.MaxValue) return;
-        _lastResponse = response;
         _mayWaitPastEnd = key is ApiKey.Fetch or ApiKey.JoinGroup or ApiKey.SyncGroup && runtime.Uptime + timeout > _renewAt;
     }
 
@@ -43,7 +41,7 @@ internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions ve
     public async ValueTask RenewIfDueAsync(CancellationToken cancellationToken)
     {
         // The broker looks at the session when it gets to a request, which is after it has responded to the one before.
-        if (_mayWaitPastEnd) await _lastResponse.WaitAsync(cancellationToken).StayQuietly();
+        if (_mayWaitPastEnd) await connection.WhenResponded().WaitAsync(cancellationToken).StayQuietly();
         cancellationToken.ThrowIfCancellationRequested();
         if (_renewal.IsCompletedSuccessfully && runtime.Uptime >= _renewAt)
         {
@@ -58,7 +56,7 @@ internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions ve
         try
         {
             // A failure then takes no other request with it.
-            await _lastResponse.StayQuietly();
+            await connection.WhenResponded().StayQuietly();
             TimeSpan pause = _notBefore - runtime.Uptime;
             if (pause > TimeSpan.Zero) await Task.Delay(pause, runtime.Time, connection.Closing).Stay();
             await LogInAsync(isRenewal: true, connection.Closing).Stay();

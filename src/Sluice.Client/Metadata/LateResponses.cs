@@ -49,14 +49,14 @@ internal sealed class LateResponses : IDisposable
     /// <param name="wait">How long the broker may hold the response back, as with <c>fetch.max.wait.ms</c>.</param>
     public IDisposable Begin(BrokerConnections connections, BrokerAddress address, IBrokerRole role, TimeSpan wait = default)
     {
-        var watch = new Watch(this, new Link(connections, address), role, wait) { DueAt = _runtime.Uptime + wait + Patience };
-        lock (_lock)
-        {
-            _watches.Add(watch);
-            Schedule(watch.DueAt);
-        }
+        var watch = new Watch(this, new Link(connections, address), role, wait);
+        watch.Begin();
         return watch;
     }
+
+    /// <summary>Creates a watch for requests that follow one another. It has not begun.</summary>
+    public Watch Prepare(BrokerConnections connections, BrokerAddress address, IBrokerRole role) =>
+        new(this, new Link(connections, address), role, TimeSpan.Zero);
 
     public void Dispose()
     {
@@ -89,6 +89,7 @@ internal sealed class LateResponses : IDisposable
                 return;
             }
             late = [.. from watch in _watches where links.Contains(watch.Link) group watch by watch.Link into all select all.ToArray()];
+            foreach (Watch watch in _watches) watch.WasLate |= links.Contains(watch.Link);
             if (_slowSince is null || now - _notBefore > Calm) _slowSince = now;
             _isAsking = true;
         }
@@ -143,9 +144,10 @@ internal sealed class LateResponses : IDisposable
     }
 
     /// <summary>The connection of one producer, consumer or client to one broker, whether it is open or not.</summary>
-    private readonly record struct Link(BrokerConnections Connections, BrokerAddress Address);
+    internal readonly record struct Link(BrokerConnections Connections, BrokerAddress Address);
 
-    private sealed class Watch(LateResponses owner, Link link, IBrokerRole role, TimeSpan wait) : IDisposable
+    /// <summary>Watches a request from <see cref="Begin"/> until it is disposed.</summary>
+    internal sealed class Watch(LateResponses owner, Link link, IBrokerRole role, TimeSpan wait) : IDisposable
     {
         public Link Link => link;
 
@@ -155,6 +157,19 @@ internal sealed class LateResponses : IDisposable
 
         /// <summary>When to ask about the broker, by the client's uptime.</summary>
         public TimeSpan DueAt { get; set; }
+
+        /// <summary>True if a round has taken up the request. That can outlast it, so the watch must not be used for another one.</summary>
+        public bool WasLate { get; set; }
+
+        public void Begin()
+        {
+            DueAt = owner._runtime.Uptime + wait + Patience;
+            lock (owner._lock)
+            {
+                owner._watches.Add(this);
+                owner.Schedule(DueAt);
+            }
+        }
 
         public void Dispose()
         {

@@ -6,7 +6,7 @@ internal enum AppendStatus
     /// <summary>The record is in a batch that was already open, or that waits behind others.</summary>
     Appended,
 
-    /// <summary>The record is the first one of a batch, and the sender must be told.</summary>
+    /// <summary>The sender must be told: the record is the first one of a batch, or the batch may be due because it is awaited.</summary>
     Opened,
 
     /// <summary>Another partition must take records without a key now.</summary>

@@ -98,7 +98,7 @@ internal sealed class BatchOutcomes(
         // With acks=0, the broker doesn't say whether it has written the records.
         PersistenceStatus status = settings.Acks == 0 ? PersistenceStatus.PossiblyPersisted : PersistenceStatus.Persisted;
         if (!batch.IsLate) Metrics.OnOutcome(batch, ErrorCode.None);
-        End(batch, () => batch.Report(baseOffset, appendTimeMs, status, null, _log), wasAccepted: true);
+        End(batch, new Outcome(status, null, baseOffset, appendTimeMs));
     }
 
     /// <summary>Reports a failure to everybody who waits for the batch. It must not be under way.</summary>
@@ -107,7 +107,7 @@ internal sealed class BatchOutcomes(
         PersistenceStatus status = batch.MayBePersisted ? PersistenceStatus.PossiblyPersisted : PersistenceStatus.NotPersisted;
         if (!batch.IsLate) Metrics.OnOutcome(batch, error.Code);
         FailTransaction(batch, error, status);
-        End(batch, () => ReportFailure(batch, error, status), wasAccepted: false);
+        End(batch, new Outcome(status, error));
     }
 
     /// <summary>
@@ -159,18 +159,22 @@ internal sealed class BatchOutcomes(
     /// Forgets a batch and lets its outcome be reported. Its memory is returned after that, so that a producer whose handlers are too slow
     /// takes no more records. The partition forgets it last: whoever flushes must find it there or among the reports.
     /// </summary>
-    private void End(ProducerBatch batch, Action report, bool wasAccepted)
+    private void End(ProducerBatch batch, Outcome outcome)
     {
-        // Waking a thread costs a good part of what sending the batch does. A late batch may be in its hands already.
-        if (batch.HasHandlers || batch.IsLate) _handlers.Add(Finish);
-        else Finish();
-        batch.Partition.Remove(batch, wasAccepted);
+        // Waking a thread costs a good part of what sending the batch does. A late batch may be in its hands already, and an awaited record
+        // must not pass the handlers of earlier ones.
+        if (batch.HasHandlers || batch.IsLate || (batch.AwaitedCount > 0 && !_handlers.IsIdle)) FinishLater(batch, outcome);
+        else Finish(batch, outcome);
+        batch.Partition.Remove(batch, wasAccepted: outcome.Error is null);
+    }
 
-        void Finish()
-        {
-            report();
-            batch.End();
-        }
+    private void FinishLater(ProducerBatch batch, Outcome outcome) => _handlers.Add(() => Finish(batch, outcome));
+
+    private void Finish(ProducerBatch batch, Outcome outcome)
+    {
+        if (outcome.Error is null) batch.Report(outcome.BaseOffset, outcome.AppendTimeMs, outcome.Status, null, _log);
+        else ReportFailure(batch, outcome.Error, outcome.Status);
+        batch.End();
     }
 
     private void RepeatOrGiveUp(ProducerBatch batch, Error error)
@@ -193,4 +197,6 @@ internal sealed class BatchOutcomes(
         batch.NotBefore = runtime.Uptime + settings.Retry.After(batch.LeaderHint is null ? batch.Attempts : batch.Attempts - 1);
         batch.Partition.Repeat(batch);
     }
+
+    private readonly record struct Outcome(PersistenceStatus Status, Error? Error, long BaseOffset = -1, long AppendTimeMs = -1);
 }

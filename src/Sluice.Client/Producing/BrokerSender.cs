@@ -7,9 +7,10 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Producing;
 
 /// <summary>
-/// Sends batches to one broker. Requests are written one after the other, and their responses are handled in the same order. The sender's
-/// loop calls the methods; what runs in the background only sets the signal when the broker can take more.
+/// Sends batches to one broker. Requests are written one after the other, and their outcomes are handled in the same order. All of it runs
+/// on the client's thread. The sender's loop calls the methods; what has to wait only sets the signal when there is more to do.
 /// </summary>
+#pragma warning disable CA1001 // The scratch buffer gives its memory back after each use.
 internal sealed class BrokerSender(
     int nodeId,
     ProducerSettings settings,
@@ -17,7 +18,8 @@ internal sealed class BrokerSender(
     ClusterMetadata metadata,
     BrokerConnections connections,
     BatchOutcomes outcomes,
-    AsyncSignal signal)
+    RecordAccumulator records)
+#pragma warning restore CA1001
 {
     /// <summary>Compressing so many bytes takes about as long as waking another thread for it.</summary>
     private const int MaxCompressedInline = 16 * 1024;
@@ -28,22 +30,27 @@ internal sealed class BrokerSender(
     private readonly Dictionary<string, TimeSpan> _sentTopics = []; // on _lastConnection, with the time of their last batch
     private readonly LeaderProbe _probe = new(runtime, metadata);
     private readonly int _space = RequestSpace.ForBatches(settings);
-    private List<ProducerBatch> _collected = [];
+    private readonly List<ProducerBatch> _collected = [];
+    private readonly Queue<ProduceExchange> _underWay = new();
+    private readonly Stack<ProduceExchange> _unused = new();
+    private readonly RequestFrame _request = new(ApiKey.Produce, ProduceRequestWriter.HighestVersion, settings.ClientId);
+    private readonly BoundedBuffer _scratch = new(0);
     private int _collectedBytes;
     private BrokerConnection? _lastConnection; // only with acks=0, and only the request that is being written uses it
-    private volatile bool _isWriting;
-    private int _underWay;
-    private long _mutedUntilTicks;
+    private ProduceExchange? _writing;
 
     public int NodeId => nodeId;
 
     /// <summary>The time until which the broker wants to get nothing, because the client exceeds a quota.</summary>
-    public TimeSpan MutedUntil => new(Volatile.Read(ref _mutedUntilTicks));
+    public TimeSpan MutedUntil { get; private set; }
 
-    public bool CanTake => !_isWriting && Volatile.Read(ref _underWay) < settings.MaxInFlight;
+    public bool CanTake => _writing is null && _underWay.Count < settings.MaxInFlight;
 
-    /// <summary>Ends when the outcome of all requests is known.</summary>
-    public Task LastRequest { get; private set; } = Task.CompletedTask;
+    /// <summary>True if no request is under way.</summary>
+    public bool IsIdle => _underWay.Count == 0;
+
+    /// <summary>Set it if batches were left behind. Then the signal is set when the next request was written.</summary>
+    public bool IsWanted { get; set; }
 
     private short HighestVersion => outcomes.Transaction is { IsVersion2: false }
         ? ProduceRequestWriter.LastVersionOfOldTransactions
@@ -59,98 +66,112 @@ internal sealed class BrokerSender(
         _collectedBytes += batch.Size + RequestSpace.Overhead(batch.Partition.Topic);
     }
 
-    /// <summary>Sends what was added, in the background.</summary>
+    /// <summary>Sends what was added. It goes on in the background if it has to wait.</summary>
     public void Send(BrokerAddress address, CancellationToken cancellationToken)
     {
         if (_collected.Count == 0) return;
-        List<ProducerBatch> batches = _collected;
-        (_collected, _collectedBytes) = ([], 0);
-        if (batches.Count > 1) batches.Sort(static (one, other) => string.CompareOrdinal(one.Partition.Topic, other.Partition.Topic));
-        Interlocked.Increment(ref _underWay);
-        _isWriting = true;
-        LastRequest = ExchangeAsync(LastRequest, batches, address, cancellationToken);
+        ProduceExchange exchange = _unused.TryPop(out ProduceExchange? unused) && unused.Address == address ? unused : Prepare(address);
+        if (_collected.Count > 1) _collected.Sort(static (one, other) => string.CompareOrdinal(one.Partition.Topic, other.Partition.Topic));
+        foreach (ProducerBatch batch in _collected)
+        {
+            exchange.Batches.Add(batch);
+            exchange.AwaitedCount += batch.AwaitedCount;
+        }
+        _collected.Clear();
+        _collectedBytes = 0;
+        records.Awaited.OnRequest(exchange.AwaitedCount);
+        _underWay.Enqueue(exchange);
+        _writing = exchange;
+        _ = SendAsync(exchange, cancellationToken);
     }
 
-    private async Task ExchangeAsync(Task previous, List<ProducerBatch> batches, BrokerAddress address, CancellationToken cancellationToken)
+    /// <summary>Handles the outcomes that are known, up to the first request that has none or is still being written.</summary>
+    public void HandleOutcomes()
     {
-        bool wasSent = false;
-        TimeSpan sentAt = default;
-        try
+        while (_underWay.TryPeek(out ProduceExchange? exchange) && exchange.HasOutcome && exchange != _writing)
         {
-            await runtime.Thread.Yield(); // the sender goes on with other brokers
-            using IDisposable watch = Watch(address, batches);
-            Task<ResponseFrame>? response = null;
-            RequestFrame? request = null;
-            BrokerConnection connection;
+            _underWay.Dequeue();
+            exchange.Watch.Dispose();
+            records.Awaited.OnOutcome(exchange.AwaitedCount, runtime.Uptime);
             try
             {
-                connection = await ConnectAsync(address, batches, cancellationToken).Stay();
-                TimeSpan now = runtime.Uptime;
-                if (batches.Exists(batch => batch.Partition.IsExpired(batch, now)))
-                {
-                    // Connecting has taken too long. The sender gives up what is too old, and sends the rest again.
-                    await previous.Stay();
-                    foreach (ProducerBatch batch in batches) batch.Partition.Repeat(batch);
-                    return;
-                }
-                short version = connection.Versions.Choose(ApiKey.Produce, HighestVersion, address);
-                request = await WriteAsync(batches, version).Stay();
-                wasSent = true;
-                sentAt = outcomes.Metrics.OnRequest(batches);
-                if (settings.Acks == 0) await connection.SendWithoutResponseAsync(request, cancellationToken).Stay();
-                else response = await connection.SendAsync(request, settings.RequestTimeout, cancellationToken).Stay();
+                using ResponseFrame? response = exchange.Response;
+                if (exchange.Failure is { } failure) OnFailure(exchange, failure);
+                else if (response is not null) OnResponse(exchange, response);
+                else OnNoResponse(exchange);
             }
-            finally
+#pragma warning disable CA1031 // Whatever it is, the application must hear of it.
+            catch (Exception failure)
+#pragma warning restore CA1031
             {
-                _isWriting = false;
-                signal.Set();
+                OnFailure(exchange, failure);
             }
-            await previous.Stay();
-            if (response is null)
+            if (exchange.TryReset()) _unused.Push(exchange);
+        }
+    }
+
+    /// <summary>Without idempotence, the batches of partitions that the broker still leads would be written twice.</summary>
+    private ProduceExchange Prepare(BrokerAddress address) => new(records.Signal, address, led => metadata.LateResponses.Prepare(
+        connections, address, new ReplicaRole(metadata, address, led) { IsRepeatable = settings.IsIdempotent }));
+
+    private async Task SendAsync(ProduceExchange exchange, CancellationToken cancellationToken)
+    {
+        List<ProducerBatch> batches = exchange.Batches;
+        try
+        {
+            exchange.Watch.Begin();
+            BrokerConnection connection = await ConnectAsync(exchange.Address, batches, cancellationToken).Stay();
+            if (HasExpired(batches, runtime.Uptime))
             {
-                foreach (ProducerBatch batch in batches) outcomes.Deliver(batch, -1, -1);
+                exchange.End();
                 return;
             }
-            using ResponseFrame bytes = await response.Stay();
-            ProduceResponse result = connection.Read<ProduceResponse>(bytes, ApiKey.Produce, request.Version);
-            outcomes.Metrics.OnResponse(sentAt, result.ThrottleTimeMs);
-            OnResponse(batches, result);
+            exchange.Version = connection.Versions.Choose(ApiKey.Produce, HighestVersion, exchange.Address);
+            if (IsHardToCompress(batches)) await WriteOnSpareThreadAsync(exchange).Stay();
+            else Write(exchange);
+            exchange.Connection = connection;
+            exchange.SentAt = outcomes.Metrics.OnRequest(batches);
+            if (settings.Acks != 0)
+            {
+                await connection.SendAsync(_request, exchange, settings.RequestTimeout, cancellationToken).Stay();
+                return;
+            }
+            await connection.SendWithoutResponseAsync(_request, cancellationToken).Stay();
+            exchange.End();
         }
 #pragma warning disable CA1031 // Whatever it is, the application must hear of it.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            await previous.Stay();
-            KafkaException error = failure as KafkaException
-                ?? (failure is OperationCanceledException ? ClientErrors.ConnectionClosed(address) : ClientErrors.Unexpected(failure));
-            foreach (ProducerBatch batch in batches) outcomes.OnFailure(batch, error, wasSent);
+            exchange.OnFailure(failure);
         }
         finally
         {
-            Interlocked.Decrement(ref _underWay);
-            signal.Set();
+            _writing = null;
+            if (IsWanted || exchange.HasOutcome) records.Signal.Set();
+            IsWanted = false;
         }
-    }
-
-    /// <summary>Without idempotence, the batches of partitions that the broker still leads would be written twice.</summary>
-    private IDisposable Watch(BrokerAddress address, List<ProducerBatch> batches)
-    {
-        IEnumerable<TopicPartition> led = batches.Select(static batch => new TopicPartition(batch.Partition.Topic, batch.Partition.Index));
-        var role = new ReplicaRole(metadata, address, led) { IsRepeatable = settings.IsIdempotent };
-        return metadata.LateResponses.Begin(connections, address, role);
     }
 
     /// <summary>Spare threads compress large requests, so that several brokers can use several processors.</summary>
-    private ValueTask<RequestFrame> WriteAsync(List<ProducerBatch> batches, short version)
-    {
-        bool isHard = settings.Codec != CompressionType.None && batches.Sum(static batch => (long)batch.Size) > MaxCompressedInline;
-        return isHard ? new(runtime.Thread.Spares.RunAsync(Write)) : new(Write());
+    private bool IsHardToCompress(List<ProducerBatch> batches) =>
+        settings.Codec != CompressionType.None && batches.Sum(static batch => (long)batch.Size) > MaxCompressedInline;
 
-        RequestFrame Write()
+    private Task<RequestFrame> WriteOnSpareThreadAsync(ProduceExchange exchange) => runtime.Thread.Spares.RunAsync(() => Write(exchange));
+
+    private RequestFrame Write(ProduceExchange exchange)
+    {
+        using (_scratch) ProduceRequestWriter.Write(_request, exchange.Batches, exchange.Version, settings, _scratch);
+        return _request;
+    }
+
+    private static bool HasExpired(List<ProducerBatch> batches, TimeSpan now)
+    {
+        foreach (ProducerBatch batch in batches)
         {
-            using var scratch = new BoundedBuffer(0);
-            return ProduceRequestWriter.Write(batches, version, settings, scratch);
+            if (batch.Partition.IsExpired(batch, now)) return true;
         }
+        return false;
     }
 
     private static bool HasForeignIdentity(List<ProducerBatch> batches, string? cluster)
@@ -173,7 +194,12 @@ internal sealed class BrokerSender(
             await Task.Delay(settings.Retry.After(1), runtime.Time, cancellationToken).Stay();
             throw ClientErrors.Misrouted(address);
         }
-        if (settings.Acks != 0) return connection;
+        if (settings.Acks == 0) OnSendingWithoutAcks(connection, batches, cancellationToken);
+        return connection;
+    }
+
+    private void OnSendingWithoutAcks(BrokerConnection connection, List<ProducerBatch> batches, CancellationToken cancellationToken)
+    {
         TimeSpan now = runtime.Uptime;
         if (_lastConnection is not null && _lastConnection != connection)
         {
@@ -183,17 +209,47 @@ internal sealed class BrokerSender(
         }
         _lastConnection = connection;
         foreach (ProducerBatch batch in batches) _sentTopics[batch.Partition.Topic] = now;
-        _probe.OnSending(address, batches, cancellationToken);
-        return connection;
+        _probe.OnSending(connection.Address, batches, cancellationToken);
     }
 
-    private void OnResponse(List<ProducerBatch> batches, ProduceResponse response)
+    private void OnFailure(ProduceExchange exchange, Exception failure)
     {
-        if (response.ThrottleTimeMs > 0)
+        KafkaException error = failure as KafkaException
+            ?? (failure is OperationCanceledException ? ClientErrors.ConnectionClosed(exchange.Address) : ClientErrors.Unexpected(failure));
+        foreach (ProducerBatch batch in exchange.Batches) outcomes.OnFailure(batch, error, wasSent: exchange.Connection is not null);
+    }
+
+    /// <summary>Either acks is 0, or connecting has taken too long. Then the sender gives up what is too old, and repeats the rest.</summary>
+    private void OnNoResponse(ProduceExchange exchange)
+    {
+        foreach (ProducerBatch batch in exchange.Batches)
         {
-            double silenceMs = Math.Min(response.ThrottleTimeMs, LongestSilence.TotalMilliseconds);
-            Volatile.Write(ref _mutedUntilTicks, (runtime.Uptime + TimeSpan.FromMilliseconds(silenceMs)).Ticks);
+            if (exchange.Connection is null) batch.Partition.Repeat(batch);
+            else outcomes.Deliver(batch, -1, -1);
         }
+    }
+
+    private void OnResponse(ProduceExchange exchange, ResponseFrame bytes)
+    {
+        if (ProduceResponseReader.TryRead(bytes, exchange.Version, exchange.Batches, out int throttleTimeMs))
+        {
+            OnThrottleTime(exchange, throttleTimeMs);
+            foreach (ProducerBatch batch in exchange.Batches) outcomes.Deliver(batch, batch.Written.BaseOffset, batch.Written.AppendTimeMs);
+            return;
+        }
+        ProduceResponse response = exchange.Connection!.Read<ProduceResponse>(bytes, ApiKey.Produce, exchange.Version);
+        OnThrottleTime(exchange, response.ThrottleTimeMs);
+        OnResults(exchange.Batches, response);
+    }
+
+    private void OnThrottleTime(ProduceExchange exchange, int throttleTimeMs)
+    {
+        outcomes.Metrics.OnResponse(exchange.SentAt, throttleTimeMs);
+        if (throttleTimeMs > 0) MutedUntil = runtime.Uptime + Durations.Min(TimeSpan.FromMilliseconds(throttleTimeMs), LongestSilence);
+    }
+
+    private void OnResults(List<ProducerBatch> batches, ProduceResponse response)
+    {
         var results = new Dictionary<(string, int), ProduceResponsePartitionResponse>(batches.Count);
         foreach (ProduceResponseTopic topic in response.Responses)
         {

@@ -6,19 +6,32 @@ namespace Sluice.Producing;
 
 /// <summary>
 /// Who wants to know what becomes of the records of a batch, in their order. Neighbours of the same moment share an entry.
+/// It is a part of its batch, and must not be copied.
 /// </summary>
-internal sealed class Deliveries
+internal struct Deliveries()
 {
     private const int FirstEntries = 16;
 
     private Entry[] _entries = [];
     private int _count;
 
-    /// <summary>False if nobody has to be called.</summary>
+    /// <summary>True if code of the application has to be called, which may block.</summary>
     public bool HasHandlers { get; private set; }
+
+    /// <summary>The number of records whose callers await them.</summary>
+    public int AwaitedCount { get; private set; }
+
+    /// <summary>Returns true for the client's own handlers. They only end tasks, whose waiters go on elsewhere.</summary>
+    public static bool IsAwaited(DeliveryHandler? handler) =>
+        ReferenceEquals(handler, DeliverySource.Handler) || ReferenceEquals(handler, DeliveryGroup.Handler);
 
     public void Add(DeliveryHandler? handler, object? state, long timestampMs)
     {
+        if (handler is not null)
+        {
+            if (IsAwaited(handler)) AwaitedCount++;
+            else HasHandlers = true;
+        }
         if (_count > 0)
         {
             ref Entry last = ref _entries[_count - 1];
@@ -29,7 +42,6 @@ internal sealed class Deliveries
             }
         }
         if (_count == _entries.Length) Grow();
-        HasHandlers |= handler is not null;
         _entries[_count++] = new Entry { Handler = handler, State = state, TimestampMs = timestampMs, Records = 1 };
     }
 
@@ -50,6 +62,7 @@ internal sealed class Deliveries
             kept = i + 1;
         }
         _count = kept;
+        AwaitedCount -= second.AwaitedCount;
         return second;
     }
 

@@ -9,7 +9,7 @@ namespace Sluice.Producing;
 /// batches have to be sent again, only one is under way. The same is true until the first batch of an identity was written, because a
 /// broker that doesn't know the producer accepts every sequence number: it could refuse one batch and write the next.
 /// </summary>
-internal sealed class PartitionQueue(string topic, int index, ProducerSettings settings, BufferMemory memory)
+internal sealed class PartitionQueue(string topic, int index, ProducerSettings settings, BufferMemory memory, AwaitedRecords awaited)
 {
     private readonly int _fullSize = RequestSpace.ForOneBatch(settings, topic);
     private readonly Lock _lock = new(); // for everything below
@@ -42,6 +42,24 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         }
     }
 
+    /// <summary>True if a caller awaits a record of the open batch.</summary>
+    public bool IsAwaited
+    {
+        get
+        {
+            lock (_lock) return _open is { AwaitedCount: > 0 };
+        }
+    }
+
+    /// <summary>True if batches wait to be sent.</summary>
+    public bool HasUnsent
+    {
+        get
+        {
+            lock (_lock) return _open is not null || _full.Count > 0 || _failed.Count > 0;
+        }
+    }
+
     /// <summary>The number of batches that wait for the broker.</summary>
     public int Backlog
     {
@@ -70,7 +88,10 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
             {
                 // A batch that can't grow now isn't full. If somebody waits for memory, the sender takes it as it is.
                 if (_open.Size + record.MaxSize <= _maxSize)
-                    return _open.TryAppend(in record, timestampMs, 0, handler, state) ? AppendStatus.Appended : AppendStatus.NoMemory;
+                {
+                    if (!_open.TryAppend(in record, timestampMs, 0, handler, state)) return AppendStatus.NoMemory;
+                    return handler is not null && CountIfAwaited(_open, handler) ? AppendStatus.Opened : AppendStatus.Appended;
+                }
                 Close();
             }
             if (canMove && _stickyBytes + record.MaxSize > _fullSize) return AppendStatus.TurnIsOver;
@@ -78,6 +99,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
             if (!batch.TryAppend(in record, timestampMs, _expectedSize, handler, state)) return AppendStatus.NoMemory;
             _nextNumber++;
             _open = batch;
+            CountIfAwaited(batch, handler);
             // The sender knows of an earlier full batch, and looks again when it has sent that.
             return _full.Count > 1 ? AppendStatus.Appended : AppendStatus.Opened;
         }
@@ -206,7 +228,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
             while (_full.TryPeek(out ProducerBatch? oldest) && IsExpired(oldest, now)) Take(_full.Dequeue());
             if (_open is null || !IsExpired(_open, now)) return;
             Take(_open);
-            _open = null;
+            ForgetOpen(_open);
         }
 
         void Take(ProducerBatch batch)
@@ -257,7 +279,21 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         _expectedSize = Math.Min(_open.Capacity, _maxSize);
         _stickyBytes += _open.Size;
         _full.Enqueue(_open);
+        ForgetOpen(_open);
+    }
+
+    private void ForgetOpen(ProducerBatch open)
+    {
+        if (open.AwaitedCount > 0) awaited.Remove(open.AwaitedCount);
         _open = null;
+    }
+
+    /// <summary>Counts the record that was just appended. Returns true if that can end the lingering of a batch.</summary>
+    private bool CountIfAwaited(ProducerBatch open, DeliveryHandler? handler)
+    {
+        if (!Deliveries.IsAwaited(handler)) return false;
+        bool isLastExpected = awaited.Add();
+        return !settings.AlwaysLingers && (isLastExpected || open.AwaitedCount == 1);
     }
 
     private void InsertFailed(ProducerBatch batch)

@@ -14,14 +14,14 @@ internal static class ProduceRequestWriter
     /// <summary>With later versions, the broker adds the partitions to the transaction.</summary>
     public const short LastVersionOfOldTransactions = 11;
 
-    private const short FirstFlexibleVersion = 9;
+    public const short FirstFlexibleVersion = 9;
 
     /// <param name="batches">At most one for each partition; those of a topic follow one another.</param>
-    public static RequestFrame Write(
-        IReadOnlyList<ProducerBatch> batches, short version, ProducerSettings settings, BoundedBuffer scratch)
+    public static void Write(
+        RequestFrame frame, List<ProducerBatch> batches, short version, ProducerSettings settings, BoundedBuffer scratch)
     {
         bool flexible = version >= FirstFlexibleVersion;
-        var frame = new RequestFrame(ApiKey.Produce, version, settings.ClientId);
+        frame.Begin(ApiKey.Produce, version, settings.ClientId);
         WireWriter writer = frame.Writer;
         writer.WriteNullableString(settings.TransactionalId, flexible);
         writer.WriteInt16(settings.Acks);
@@ -45,10 +45,9 @@ internal static class ProduceRequestWriter
             if (flexible) writer.WriteUnsignedVarint(0);
         }
         if (flexible) writer.WriteUnsignedVarint(0);
-        return frame;
     }
 
-    private static int CountTopics(IReadOnlyList<ProducerBatch> batches)
+    private static int CountTopics(List<ProducerBatch> batches)
     {
         int count = 0;
         for (int i = 0; i < batches.Count; i++)

@@ -20,6 +20,8 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
     /// <summary>Some codecs need so much more room than their input and a quarter of it, although the result is smaller.</summary>
     private const int CodecOverhead = 1024;
 
+    private static readonly Promise Ended = CreateEnded();
+
     private byte[] _bytes = [];
     private int _length = RecordBatchHeader.Size;
     private CompressionType _codec;
@@ -39,7 +41,14 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
 
     public int RecordCount { get; private set; }
 
+    /// <inheritdoc cref="Deliveries.HasHandlers"/>
     public bool HasHandlers => _deliveries.HasHandlers;
+
+    /// <inheritdoc cref="Deliveries.AwaitedCount"/>
+    public int AwaitedCount => _deliveries.AwaitedCount;
+
+    /// <summary>Where and when the broker has written the batch, as <see cref="ProduceResponseReader"/> has read it.</summary>
+    public (long BaseOffset, long AppendTimeMs) Written { get; set; }
 
     /// <summary>The size of the batch, with its header.</summary>
     public int Size => _length;
@@ -159,8 +168,7 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
     public void End()
     {
         ReturnMemory();
-        Promise done = new();
-        (Interlocked.CompareExchange(ref _done, done, null) ?? done).TrySetResult();
+        Interlocked.CompareExchange(ref _done, Ended, null)?.TrySetResult();
     }
 
     /// <summary>
@@ -172,6 +180,13 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
         var timestamp = new Timestamp(appendTimeMs, TimestampType.LogAppendTime);
         var result = new DeliveryResult(partition.Topic, partition.Index, baseOffset >= 0 ? baseOffset : Offset.Unset, timestamp);
         return _deliveries.Report(new DeliveryReport { Result = result, Status = status, Error = error }, appendTimeMs >= 0, log);
+    }
+
+    private static Promise CreateEnded()
+    {
+        var ended = new Promise();
+        ended.TrySetResult();
+        return ended;
     }
 
     private void ReturnMemory()

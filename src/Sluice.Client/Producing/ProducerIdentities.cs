@@ -5,7 +5,7 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Producing;
 
 /// <summary>Gets the identity of an idempotent producer from a broker, and replaces it when a sequence has to begin again.</summary>
-internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections connections, AsyncSignal signal)
+internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections connections, LoopSignal signal)
 {
     private readonly AnyBroker _anyBroker = new(runtime, connections);
     private readonly Lock _lock = new(); // for everything below

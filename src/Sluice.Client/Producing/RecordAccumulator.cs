@@ -15,7 +15,9 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
 
     public BufferMemory Memory { get; } = new(settings.BufferMemory);
 
-    public AsyncSignal Signal { get; } = new();
+    public LoopSignal Signal { get; } = new(runtime.Thread.Loop);
+
+    public AwaitedRecords Awaited { get; } = new(settings.Linger);
 
     /// <summary>Partitions that have opened a batch.</summary>
     public ConcurrentQueue<PartitionQueue> Woken { get; } = new();
@@ -28,7 +30,7 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
     /// <summary>Adds a topic, or its new partitions.</summary>
     public TopicQueues Add(TopicView topic)
     {
-        TopicQueues queues = _topics.GetOrAdd(topic.Name, _ => new TopicQueues(topic, settings, Memory));
+        TopicQueues queues = _topics.GetOrAdd(topic.Name, _ => new TopicQueues(topic, settings, Memory, Awaited));
         queues.Grow(topic);
         queues.LastUse = runtime.Uptime;
         return queues;

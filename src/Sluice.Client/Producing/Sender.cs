@@ -9,8 +9,8 @@ using Sluice.Transactions;
 namespace Sluice.Producing;
 
 /// <summary>
-/// The loop that sends the batches of a producer. It sleeps until a batch was opened, a batch is due, or a broker can take more. Then it
-/// looks at all partitions that have batches, and gives what is due to the senders of their leaders.
+/// The loop that sends the batches of a producer. It sleeps until a batch was opened, a batch is due, or a broker has responded or can take
+/// more. Then it handles the responses, looks at all partitions that have batches, and gives what is due to the senders of their leaders.
 /// </summary>
 internal sealed class Sender : IAsyncDisposable
 {
@@ -38,7 +38,8 @@ internal sealed class Sender : IAsyncDisposable
     private readonly List<ProducerBatch> _late = [];
     private readonly ILogger _log;
     private readonly CancellationTokenSource _disposal = new();
-    private readonly ITimer _timer;
+    private readonly Alarm _alarm;
+    private readonly IEnumerable<string> _usedTopics;
     private readonly Task _loop;
     private readonly Lock _roundLock = new(); // so that a round never sees batches of a later transaction than its own
     private TransactionPartitions? _transaction;
@@ -63,9 +64,9 @@ internal sealed class Sender : IAsyncDisposable
         _connections = new BrokerConnections(runtime);
         _identities = new ProducerIdentities(runtime, metadata, _connections, records.Signal);
         _outcomes = new BatchOutcomes(settings, runtime, metadata, _identities, unobserved);
-        _timer = runtime.Time.CreateTimer(
-            static signal => ((AsyncSignal)signal!).Set(), records.Signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        using (runtime.Thread.Adopt()) _loop = RunAsync();
+        _alarm = new Alarm(runtime.Time, records.Signal);
+        _usedTopics = FindUsedTopics();
+        _loop = RunAsync();
     }
 
     public ProducerMetrics Metrics => _outcomes.Metrics;
@@ -118,15 +119,14 @@ internal sealed class Sender : IAsyncDisposable
         }
         _disposal.CancelWithoutPool();
         _records.Signal.Set();
-        await _loop.Stay();
         await _connections.DisposeAsync().Stay();
-        foreach (BrokerSender broker in _brokers.Values) await broker.LastRequest.Stay();
+        await _loop.Stay();
         foreach (TopicQueues topic in _records.Topics)
         {
             foreach (PartitionQueue partition in topic.Partitions) Expire(partition, TimeSpan.MaxValue);
         }
         await _outcomes.WhenReportedAsync().WaitAsync(LastReports, _runtime.Time, CancellationToken.None).StayQuietly();
-        await _timer.DisposeAsync().Stay();
+        await _alarm.DisposeAsync().Stay();
         _disposal.Dispose();
     }
 
@@ -142,18 +142,17 @@ internal sealed class Sender : IAsyncDisposable
         return batches;
     }
 
+    /// <summary>After the disposal it sends nothing more, and ends when the outcome of all requests is known.</summary>
     private async Task RunAsync()
     {
-        while (!_disposal.IsCancellationRequested)
+        while (true)
         {
-            await _records.Signal.WaitAsync().Stay();
-            _records.Signal.Clear();
+            await _records.Signal;
             try
             {
-                TimeSpan next;
-                lock (_roundLock) next = SendDue(_runtime.Uptime);
-                TimeSpan wait = next == TimeSpan.MaxValue ? Timeout.InfiniteTimeSpan : Max(next - _runtime.Uptime, TimeSpan.Zero);
-                _timer.Change(wait, Timeout.InfiniteTimeSpan);
+                foreach (BrokerSender broker in _brokers.Values) broker.HandleOutcomes();
+                if (!_disposal.IsCancellationRequested) SendDue();
+                else if (_brokers.Values.All(static broker => broker.IsIdle)) return;
             }
 #pragma warning disable CA1031 // Without this loop, no record would ever be delivered or given up.
             catch (Exception failure)
@@ -166,8 +165,19 @@ internal sealed class Sender : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends what is due and returns when there will be more to do.</summary>
-    private TimeSpan SendDue(TimeSpan now)
+    private void SendDue()
+    {
+        TimeSpan next;
+        lock (_roundLock) next = CollectDue(_runtime.Uptime);
+        foreach (BrokerSender broker in _brokers.Values)
+        {
+            if (_seen!.Brokers.TryGetValue(broker.NodeId, out BrokerAddress address)) broker.Send(address, _disposal.Token);
+        }
+        _alarm.RingBy(next, _runtime.Uptime);
+    }
+
+    /// <summary>Gives what is due to the senders of the brokers, and returns when there will be more to do.</summary>
+    private TimeSpan CollectDue(TimeSpan now)
     {
         while (_records.Woken.TryDequeue(out PartitionQueue? woken))
         {
@@ -175,11 +185,12 @@ internal sealed class Sender : IAsyncDisposable
             woken.IsListed = true;
             _partitions.Add(woken);
         }
-        ClusterView view = Refresh(now);
+        ClusterView view = Refresh();
         OpenTransaction? transaction = _transaction?.Transaction;
         Error? refusal = transaction?.Failure is { } failure ? TransactionErrors.Aborted(failure).Error : _identities.TakeRefusal();
         ProducerIdentity? identity = refusal is null && _partitions.Count > 0 ? transaction?.Identity ?? FindIdentity() : null;
         bool isHurried = Volatile.Read(ref _flushes) > 0 || _records.Memory.HasWaiters || transaction is { IsClosed: true };
+        bool areCallersComplete = !_settings.AlwaysLingers && _records.Awaited.AreComplete(now);
         TimeSpan next = TimeSpan.MaxValue;
         // A request may not have room for all, so that another partition comes first each time.
         int first = _partitions.Count == 0 ? 0 : (int)(_round++ % (uint)_partitions.Count);
@@ -187,7 +198,8 @@ internal sealed class Sender : IAsyncDisposable
         {
             PartitionQueue partition = _partitions[(first + i) % _partitions.Count];
             Expire(partition, now, refusal);
-            if (partition.FindDueTime(isHurried) is not { } due) partition.IsListed = !partition.IsEmpty;
+            bool skipsLinger = isHurried || (areCallersComplete && partition.IsAwaited && HasIdleLeader(partition));
+            if (partition.FindDueTime(skipsLinger) is not { } due) partition.IsListed = !partition.IsEmpty;
             else if (_transaction?.Admit(new TopicPartition(partition.Topic, partition.Index)) == false) continue;
             else if (due > now) next = Min(next, due);
             else if (identity is not null) next = Min(next, Offer(partition, view, identity.Value, now));
@@ -195,11 +207,17 @@ internal sealed class Sender : IAsyncDisposable
         _transaction?.AddWanted();
         _partitions.RemoveAll(static one => !one.IsListed);
         if (_partitions.Count > 0) next = Min(next, now + ExpiryCheck);
-        foreach (BrokerSender broker in _brokers.Values)
-        {
-            if (view.Brokers.TryGetValue(broker.NodeId, out BrokerAddress address)) broker.Send(address, _disposal.Token);
-        }
         return next;
+    }
+
+    private bool HasIdleLeader(PartitionQueue partition) =>
+        !_brokers.TryGetValue(FindLeader(_records.Find(partition.Topic)!, partition).LeaderId, out BrokerSender? broker) || broker.IsIdle;
+
+    /// <summary>The topic may have been replaced by a smaller one.</summary>
+    private static PartitionView FindLeader(TopicQueues topic, PartitionQueue partition)
+    {
+        IReadOnlyList<PartitionView> partitions = topic.Topic.Partitions;
+        return partition.Index < partitions.Count ? partitions[partition.Index] : new PartitionView(-1, -1);
     }
 
     /// <summary>
@@ -209,9 +227,7 @@ internal sealed class Sender : IAsyncDisposable
     {
         TopicQueues topic = _records.Find(partition.Topic)!;
         topic.LastUse = now;
-        IReadOnlyList<PartitionView> partitions = topic.Topic.Partitions;
-        // The topic may have been replaced by a smaller one.
-        (int leader, int epoch, _) = partition.Index < partitions.Count ? partitions[partition.Index] : new PartitionView(-1, -1);
+        (int leader, int epoch, _) = FindLeader(topic, partition);
         if (partition.FindLeaderHint() is { } hint && hint.LeaderEpoch > epoch && view.Brokers.ContainsKey(hint.LeaderId))
             (leader, epoch, _) = hint;
         if (leader < 0 || !view.Brokers.ContainsKey(leader))
@@ -221,7 +237,7 @@ internal sealed class Sender : IAsyncDisposable
         }
         if (!_brokers.TryGetValue(leader, out BrokerSender? broker))
         {
-            broker = new BrokerSender(leader, _settings, _runtime, _metadata, _connections, _outcomes, _records.Signal);
+            broker = new BrokerSender(leader, _settings, _runtime, _metadata, _connections, _outcomes, _records);
             _brokers[leader] = broker;
         }
         if (broker.MutedUntil > now) return broker.MutedUntil;
@@ -230,14 +246,15 @@ internal sealed class Sender : IAsyncDisposable
             batch.LeaderEpoch = epoch;
             broker.Add(batch);
         }
+        broker.IsWanted |= partition.HasUnsent;
         return TimeSpan.MaxValue;
     }
 
     private ProducerIdentity? FindIdentity() => _settings.IsIdempotent ? _identities.GetOrRequest(_disposal.Token) : ProducerIdentity.None;
 
-    private ClusterView Refresh(TimeSpan now)
+    private ClusterView Refresh()
     {
-        if (_partitions.Count > 0) _metadata.RefreshIfOld(ref _lastRefresh, _settings.MetadataMaxAge, FindUsedTopics(now));
+        if (_partitions.Count > 0) _metadata.RefreshIfOld(ref _lastRefresh, _settings.MetadataMaxAge, _usedTopics);
         ClusterView view = _metadata.View;
         if (ReferenceEquals(view, _seen)) return view;
         _seen = view;
@@ -252,8 +269,9 @@ internal sealed class Sender : IAsyncDisposable
     /// Finds the topics that are written to now or were lately. Brokers may create what they are asked for, and a deleted topic must not
     /// come back only because this producer once used it.
     /// </summary>
-    private IEnumerable<string> FindUsedTopics(TimeSpan now)
+    private IEnumerable<string> FindUsedTopics()
     {
+        TimeSpan now = _runtime.Uptime; // when it is enumerated
         foreach (TopicQueues topic in _records.Topics)
         {
             bool isInUse = now - topic.LastUse <= _settings.MetadataMaxAge || Array.Exists(topic.Partitions, static one => one.IsListed);

@@ -8,6 +8,7 @@ internal sealed class TopicQueues
 {
     private readonly ProducerSettings _settings;
     private readonly BufferMemory _memory;
+    private readonly AwaitedRecords _awaited;
     private readonly Lock _updating = new();
     private volatile PartitionQueue[] _partitions = [];
     private volatile int[] _near = []; // the partitions whose leader is in the rack that the producer prefers
@@ -15,10 +16,11 @@ internal sealed class TopicQueues
     private uint _turns;
     private TimeSpan _stickySince;
 
-    public TopicQueues(TopicView topic, ProducerSettings settings, BufferMemory memory)
+    public TopicQueues(TopicView topic, ProducerSettings settings, BufferMemory memory, AwaitedRecords awaited)
     {
         _settings = settings;
         _memory = memory;
+        _awaited = awaited;
         Topic = topic;
         Update(topic);
     }
@@ -57,7 +59,7 @@ internal sealed class TopicQueues
                 [
                     .. _partitions,
                     .. Enumerable.Range(_partitions.Length, added)
-                        .Select(index => new PartitionQueue(topic.Name, index, _settings, _memory)),
+                        .Select(index => new PartitionQueue(topic.Name, index, _settings, _memory, _awaited)),
                 ];
             }
             if (_settings.PrefersOwnRack && isNews) _near = FindNear(topic);

@@ -11,6 +11,9 @@ internal sealed class HandlerQueue(SpareThreads spares)
     private readonly ConcurrentQueue<Action> _calls = new();
     private int _count; // of the calls that haven't ended
 
+    /// <summary>True if all calls have ended.</summary>
+    public bool IsIdle => Volatile.Read(ref _count) == 0;
+
     /// <param name="call">Calls handlers. It must not throw.</param>
     public void Add(Action call)
     {

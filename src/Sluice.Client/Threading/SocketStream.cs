@@ -10,11 +10,13 @@ namespace Sluice.Threading;
 internal sealed class SocketStream : Stream
 {
     private readonly EventLoop _loop;
+    private readonly SocketReads _reads;
     private bool _isClosed; // only the loop uses it
 
     public SocketStream(Socket socket, EventLoop loop)
     {
         (Socket, _loop) = (socket, loop);
+        _reads = new SocketReads(this, loop);
         socket.Blocking = false;
     }
 
@@ -30,23 +32,15 @@ internal sealed class SocketStream : Stream
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
-    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-    {
-        while (!buffer.IsEmpty)
-        {
-            int read = Socket.Receive(buffer.Span, SocketFlags.None, out SocketError error);
-            if (error == SocketError.Success) return read;
-            await WaitAsync(SelectMode.SelectRead, error, cancellationToken).ConfigureAwait(false);
-        }
-        return 0;
-    }
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _reads.ReadAsync(buffer, cancellationToken);
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         while (!buffer.IsEmpty)
         {
             buffer = buffer[Socket.Send(buffer.Span, SocketFlags.None, out SocketError error)..];
-            if (!buffer.IsEmpty) await WaitAsync(SelectMode.SelectWrite, error, cancellationToken).ConfigureAwait(false);
+            if (!buffer.IsEmpty) await WaitForRoomAsync(error, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -61,7 +55,7 @@ internal sealed class SocketStream : Stream
             pieces.RemoveRange(0, whole);
             if (pieces.Count == 0) return;
             pieces[0] = pieces[0][sent..];
-            await WaitAsync(SelectMode.SelectWrite, error, cancellationToken).ConfigureAwait(false);
+            await WaitForRoomAsync(error, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -79,6 +73,25 @@ internal sealed class SocketStream : Stream
 
     public override void SetLength(long value) => throw new NotSupportedException();
 
+    /// <exception cref="IOException">It is neither a success nor a reason to wait.</exception>
+    public static void ThrowIfFailed(SocketError error)
+    {
+        if (error is SocketError.Success or SocketError.WouldBlock) return;
+        var failure = new SocketException((int)error);
+        throw new IOException(failure.Message, failure);
+    }
+
+    /// <summary>Lets a token end the waits for the socket.</summary>
+    public CancellationTokenRegistration InterruptOn(CancellationToken cancellationToken) =>
+        cancellationToken.UnsafeRegister(static self => ((SocketStream)self!).PostInterrupt(), this);
+
+    /// <summary>Only the loop may call it.</summary>
+    public void BeginWait(SelectMode mode, ISocketWaiter waiter, CancellationToken cancellationToken)
+    {
+        if (_isClosed || cancellationToken.IsCancellationRequested) waiter.OnReady(null);
+        else _loop.Sockets.Add(Socket, mode, waiter);
+    }
+
     /// <summary>The loop closes the socket. If another thread did while the loop waits for it, .NET would reset the connection.</summary>
     protected override void Dispose(bool disposing)
     {
@@ -95,25 +108,23 @@ internal sealed class SocketStream : Stream
 
     private void Interrupt() => _loop.Sockets.Interrupt(Socket);
 
-    private async ValueTask WaitAsync(SelectMode mode, SocketError error, CancellationToken cancellationToken)
+    private async ValueTask WaitForRoomAsync(SocketError error, CancellationToken cancellationToken)
     {
-        if (error is not (SocketError.Success or SocketError.WouldBlock))
-        {
-            var failure = new SocketException((int)error);
-            throw new IOException(failure.Message, failure);
-        }
-        var ready = new TaskCompletionSource();
-        _loop.Post(Begin, null, null);
-        using (cancellationToken.UnsafeRegister(static self => ((SocketStream)self!).PostInterrupt(), this))
-            await ready.Task.ConfigureAwait(false);
+        ThrowIfFailed(error);
+        var room = new Room();
+        _loop.Post(_ => BeginWait(SelectMode.SelectWrite, room, cancellationToken), null, null);
+        using (InterruptOn(cancellationToken)) await room.Task.ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-
-        void Begin(object? state)
-        {
-            if (_isClosed) ready.SetResult();
-            else _loop.Sockets.Add(Socket, mode, ready);
-        }
     }
 
     private void PostInterrupt() => _loop.Post(static self => ((SocketStream)self!).Interrupt(), this, null);
+
+    private sealed class Room : TaskCompletionSource, ISocketWaiter
+    {
+        public void OnReady(Exception? failure)
+        {
+            if (failure is null) SetResult();
+            else SetException(failure);
+        }
+    }
 }

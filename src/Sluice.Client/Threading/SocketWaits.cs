@@ -8,25 +8,25 @@ namespace Sluice.Threading;
 /// </summary>
 internal sealed class SocketWaits
 {
-    private readonly Dictionary<Socket, TaskCompletionSource> _readers = [];
-    private readonly Dictionary<Socket, TaskCompletionSource> _writers = [];
+    private readonly Dictionary<Socket, ISocketWaiter> _readers = [];
+    private readonly Dictionary<Socket, ISocketWaiter> _writers = [];
     private readonly List<Socket> _readable = [];
     private readonly List<Socket> _writable = [];
     private volatile Bell? _bell;
 
     public bool IsEmpty => _readers.Count + _writers.Count == 0;
 
-    /// <summary>Ends a task when a socket may be able to go on. It can have one reader and one writer.</summary>
-    public void Add(Socket socket, SelectMode mode, TaskCompletionSource ready)
+    /// <summary>Tells a waiter when a socket may be able to go on. It can have one reader and one writer.</summary>
+    public void Add(Socket socket, SelectMode mode, ISocketWaiter waiter)
     {
         try
         {
             _bell ??= OperatingSystem.IsWindows() ? Bell.OfDatagrams() : Bell.OfPipe();
-            (mode == SelectMode.SelectRead ? _readers : _writers).Add(socket, ready);
+            (mode == SelectMode.SelectRead ? _readers : _writers).Add(socket, waiter);
         }
         catch (Exception failure) when (failure is SocketException or IOException)
         {
-            ready.SetException(failure);
+            waiter.OnReady(failure);
         }
     }
 
@@ -69,8 +69,8 @@ internal sealed class SocketWaits
     /// <summary>Gives back what it has of the system, until the next socket comes.</summary>
     public void Rest() => Interlocked.Exchange(ref _bell, null)?.Dispose();
 
-    private static void End(Dictionary<Socket, TaskCompletionSource> waits, Socket socket)
+    private static void End(Dictionary<Socket, ISocketWaiter> waits, Socket socket)
     {
-        if (waits.Remove(socket, out TaskCompletionSource? ready)) ready.SetResult();
+        if (waits.Remove(socket, out ISocketWaiter? waiter)) waiter.OnReady(null);
     }
 }

@@ -10,7 +10,7 @@ namespace Sluice.Transactions;
 /// <param name="identity">The identity of the producer during this transaction.</param>
 /// <param name="isVersion2">True if the brokers add partitions themselves, and each transaction has its own epoch (KIP-890).</param>
 /// <param name="signal">Wakes the sender.</param>
-internal sealed class OpenTransaction(ProducerIdentity identity, bool isVersion2, AsyncSignal signal)
+internal sealed class OpenTransaction(ProducerIdentity identity, bool isVersion2, LoopSignal signal)
 {
     private const int ClosedFlag = 1 << 30;
 

@@ -6,7 +6,7 @@ namespace Sluice.Transactions;
 /// Tells the sender which partitions may get records of a transaction. Before version 2, the coordinator must hear of each one first.
 /// Only the sender's loop calls its methods.
 /// </summary>
-internal sealed class TransactionPartitions(OpenTransaction transaction, TransactionRequests requests, AsyncSignal signal)
+internal sealed class TransactionPartitions(OpenTransaction transaction, TransactionRequests requests, LoopSignal signal)
 {
     private readonly HashSet<TopicPartition> _added = [];
     private readonly HashSet<TopicPartition> _wanted = [];

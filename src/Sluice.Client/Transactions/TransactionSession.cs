@@ -10,7 +10,7 @@ namespace Sluice.Transactions;
 /// none of its batches is left. If a request of the last one may still arrive, the next one has another epoch (KAFKA-17754).
 /// </summary>
 internal sealed class TransactionSession(
-    ProducerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, Sender sender, AsyncSignal signal) : IAsyncDisposable
+    ProducerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, Sender sender, LoopSignal signal) : IAsyncDisposable
 {
     private readonly TransactionRequests _requests = new(settings, runtime, metadata, sender.Connections);
     private readonly CancellationTokenSource _disposal = new();

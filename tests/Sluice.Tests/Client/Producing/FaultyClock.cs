@@ -1,4 +1,5 @@
 using Sluice.Connections;
+using Sluice.Producing;
 
 namespace Sluice.Tests.Client.Producing;
 
@@ -8,7 +9,7 @@ internal sealed class FaultyClock : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         ITimer timer = base.CreateTimer(callback, state, dueTime, period);
-        return state is AsyncSignal ? new FaultyTimer(timer) : timer;
+        return state is AsyncSignal or Alarm ? new FaultyTimer(timer) : timer;
     }
 
     private sealed class FaultyTimer(ITimer timer) : ITimer

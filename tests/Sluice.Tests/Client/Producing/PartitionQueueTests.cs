@@ -19,7 +19,7 @@ public sealed class PartitionQueueTests
 
     public PartitionQueueTests()
     {
-        _queue = new PartitionQueue("topic", 0, new ProducerSettings { BatchSize = 1000 }, _memory);
+        _queue = new PartitionQueue("topic", 0, new ProducerSettings { BatchSize = 1000 }, _memory, new AwaitedRecords(TimeSpan.Zero));
         ProducerBatch first = TakeBatch("the broker knows the producer");
         _queue.Remove(first, wasAccepted: true);
         first.End();
@@ -154,7 +154,7 @@ public sealed class PartitionQueueTests
     [Fact]
     public void A_batch_stays_open_while_there_is_no_memory_for_more_records()
     {
-        var queue = new PartitionQueue("topic", 0, new ProducerSettings(), _memory);
+        var queue = new PartitionQueue("topic", 0, new ProducerSettings(), _memory, new AwaitedRecords(TimeSpan.Zero));
         Assert.Equal(AppendStatus.Opened, Append("a", queue));
         _memory.Take(1 << 20);
         Assert.Equal(AppendStatus.NoMemory, Append(new string('b', 5000), queue));

@@ -13,7 +13,8 @@ public sealed class ProducerBatchTests
     private readonly BufferMemory _memory = new(1 << 20);
     private readonly PartitionQueue _queue;
 
-    public ProducerBatchTests() => _queue = new PartitionQueue("topic", 3, new ProducerSettings(), _memory);
+    public ProducerBatchTests() =>
+        _queue = new PartitionQueue("topic", 3, new ProducerSettings(), _memory, new AwaitedRecords(TimeSpan.Zero));
 
     [Theory]
     [InlineData(CompressionType.None)]

@@ -15,7 +15,7 @@ public sealed class RackPreferenceTests
     public void Records_without_a_key_follow_the_leaders_in_the_rack_if_there_are_any(bool isAware, string leaders, string used)
     {
         var config = new ProducerConfig { ClientRack = "near", PartitionerRackAware = isAware };
-        var queues = new TopicQueues(TopicOf("1211"), config.ToProducerSettings(), memory: null!);
+        var queues = new TopicQueues(TopicOf("1211"), config.ToProducerSettings(), memory: null!, awaited: null!);
         SortedSet<int> chosen = [];
 
         queues.Update(TopicOf(leaders));

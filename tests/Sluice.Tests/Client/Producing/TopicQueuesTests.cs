@@ -62,7 +62,8 @@ public sealed class TopicQueuesTests
         Assert.Equal(3, topic.Partitions.Length); // they may have batches
     }
 
-    private static TopicQueues Create(params int[] leaders) => new(ViewOf(leaders), new ProducerSettings(), new BufferMemory(1 << 20));
+    private static TopicQueues Create(params int[] leaders) =>
+        new(ViewOf(leaders), new ProducerSettings(), new BufferMemory(1 << 20), awaited: null!);
 
     private static TopicView ViewOf(params int[] leaders) =>
         new("topic", default, ErrorCode.None, [.. leaders.Select(static leader => new PartitionView(leader, 0))]);
