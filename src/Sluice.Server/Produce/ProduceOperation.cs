@@ -18,6 +18,9 @@ namespace Sluice.Server.Produce;
 /// </summary>
 internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBatchOwner, IResponse
 {
+    private const string ReusedSequences =
+        "The batch has sequence numbers of a transaction that has ended. Abort this transaction, and go on with a new producer epoch.";
+
     /// <summary>Larger arrays are not kept for the next request.</summary>
     private const int KeptSlots = 256;
 
@@ -153,7 +156,13 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         result.LogStartOffset = outcome.LogStartOffset;
         bool isCompressed = batch.Header.Codec != CompressionType.None;
         Context.Loop.Counters.Racks.AddProduced(_view!.Current.DistanceOf(Context), result.RecordsLength, isCompressed);
-        if (batch.Error != ErrorCode.None)
+        if (batch.Error == ErrorCode.UnknownProducerId)
+        {
+            // If it knew the log start, Java's producer could blame retention, and go back to sequence 0 without a new epoch.
+            result.Refuse(batch.Error, ReusedSequences);
+            result.LogStartOffset = -1;
+        }
+        else if (batch.Error != ErrorCode.None)
         {
             // The guard has ended since the coordinator responded. When the producer tries again, the coordinator is asked again.
             bool hasLostGuard = batch.Error == ErrorCode.InvalidTxnState && batch.VerificationGuard != 0;

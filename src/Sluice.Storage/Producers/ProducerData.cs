@@ -37,6 +37,9 @@ internal struct ProducerData
 
     public readonly BatchMetadata BatchAt(int index) => _batches[index];
 
+    /// <summary>It needs only what Kafka's snapshots have, so it holds after a restart and on another leader.</summary>
+    public readonly bool IsInOpenTransaction(in BatchMetadata batch) => InTransaction && batch.LastOffset >= TransactionFirstOffset;
+
     public readonly bool TryFindDuplicate(int firstSequence, int lastSequence, out BatchMetadata batch)
     {
         for (int i = 0; i < _count; i++)
