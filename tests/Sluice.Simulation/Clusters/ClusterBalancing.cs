@@ -13,7 +13,11 @@ namespace Sluice.Simulation.Clusters;
 /// </summary>
 internal sealed class ClusterBalancing(ClusterWorld world, ClusterFaults faults, Action<Func<bool>> stepUntil)
 {
+    /// <summary>A smaller gain is no progress, so that moves of ever new, small topics can't keep a run alive.</summary>
+    private const int LeastGain = 100;
+
     private readonly Dictionary<(Uuid Topic, int Partition), int[]> _targets = [];
+    private readonly Dictionary<(Uuid Topic, int Partition, int Broker), long> _leastLags = [];
     private long _offset;
 
     /// <summary>True if the controller has noted that it has balanced all brokers, and no move is left.</summary>
@@ -38,6 +42,32 @@ internal sealed class ClusterBalancing(ClusterWorld world, ClusterFaults faults,
         stepUntil(() => IsReplaced(away.Id));
         faults.Heal(stepUntil);
         stepUntil(() => IsMoving || IsDone);
+    }
+
+    public void BeginWait() => _leastLags.Clear();
+
+    /// <summary>
+    /// Returns true if a moving replica lacks fewer records than ever since <see cref="BeginWait"/>. So a move that stands still, loses
+    /// ground or is made again shows no progress.
+    /// </summary>
+    public bool HasGained()
+    {
+        bool hasGained = false;
+        foreach (TopicImage topic in world.NewestImage?.Topics.ByName.Values ?? [])
+        {
+            foreach ((int index, PartitionImage partition) in topic.Partitions.Index())
+            {
+                foreach (int broker in partition.AddingReplicas)
+                {
+                    var name = new ClusterPartition(topic.Name, index, Model: null!);
+                    if (ClusterChecker.Find(world.Cluster.Members[broker - 1], name)?.Lag is not (> 0 and long lag)) continue;
+                    (Uuid, int, int) key = (topic.Id, index, broker);
+                    if (_leastLags.TryAdd(key, lag) || lag > _leastLags[key] - LeastGain) continue;
+                    (_leastLags[key], hasGained) = (lag, true);
+                }
+            }
+        }
+        return hasGained;
     }
 
     /// <summary>Counts the moves. However they are interrupted, none may change the number of replicas.</summary>

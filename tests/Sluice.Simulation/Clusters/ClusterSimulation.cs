@@ -160,16 +160,24 @@ internal sealed class ClusterSimulation : IDisposable
         return new ClusterClients(_world, _plan, topicId, _partitions);
     }
 
-    /// <summary>Some plans let followers fetch less than producers write. Such a follower catches up only while producers rest.</summary>
+    /// <summary>
+    /// Some plans let followers fetch less than producers write. Such a follower catches up only while producers rest. A move then takes a
+    /// round trip for each batch of the whole run, so no time is enough for all seeds: the limit counts from its last progress.
+    /// </summary>
     private void StepUntilCaughtUp(Func<bool> isDone)
     {
         long restMs = _world.Cluster.NowMs + HealingLimitMs / 2;
-        StepUntil(() =>
+        bool wasDone = false;
+        _balancing?.BeginWait();
+        do StepUntil(() => IsDone() || _balancing?.HasGained() == true);
+        while (!wasDone);
+        _clients!.AreProducersPaused = false;
+
+        bool IsDone()
         {
             _clients!.AreProducersPaused = _world.Cluster.NowMs >= restMs;
-            return isDone();
-        });
-        _clients!.AreProducersPaused = false;
+            return wasDone = isDone();
+        }
     }
 
     /// <summary>A healthy cluster must go on without any one of its nodes, wherever the others are enough to acknowledge records.</summary>
