@@ -233,7 +233,8 @@ internal sealed partial class Partition
         if (CheckLeader() is var error && error != ErrorCode.None) return Refuse(batches, error);
         if (expected is not null && !ReferenceEquals(leader, expected)) return Refuse(batches, ErrorCode.NotLeaderOrFollower);
         int segments = log.SegmentCount;
-        Instant writtenAt = Write(batches, leader!.LeaderEpoch, origin, lane.NowMs + now.MsSince(lane.Now), lane);
+        long nowMs = Services.Standing.TimestampTimeMs(now, lane.NowMs + now.MsSince(lane.Now)); // other nodes expire records by it
+        Instant writtenAt = Write(batches, leader!.LeaderEpoch, origin, nowMs, lane);
         using var held = _lock.EnterScope();
 
         // If the leadership ended during the write, the next leader decides whether the records stay.
