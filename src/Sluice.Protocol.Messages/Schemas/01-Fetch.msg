@@ -65,6 +65,7 @@ response Fetch key 1 v4-18 flexible v12+
         Position   int32
         Length     int32
         Checksum   int32
+      RemovedEndOffset      int64         v13+ tag10380  # only Sluice, for followers: tombstones and markers are missing below it
   NodeEndpoints   []NodeEndpoint  v16+ tag0
     NodeId  int32
     Host    string

@@ -39,6 +39,9 @@ public sealed class FollowerState(int id)
     /// <summary>What repeats the last fetch, or null.</summary>
     public IRepeatedFetch? Repeats { get; private set; }
 
+    /// <summary>The copy from the start that the follower is making, or null. It outlasts a new epoch of the same leader.</summary>
+    internal FreshCopy? Copy { get; set; }
+
     /// <summary>Starts a new leader epoch. An in-sync follower counts as caught up at first, so that it has time to fetch.</summary>
     internal void Restart(bool inSync, Instant now)
     {
@@ -74,6 +77,10 @@ public sealed class FollowerState(int id)
         {
             LastCaughtUp = _goalAt;
         }
+
+        if (Copy is { } copy && fetch.FetchOffset >= copy.EndOffset) Copy = null;
+        else if (Copy is { } advancing && fetch.FetchOffset > Math.Max(LogEndOffset, fetch.LogStartOffset))
+            Copy = advancing with { AdvancedAt = now };
 
         LogEndOffset = fetch.FetchOffset;
         LogStartOffset = fetch.LogStartOffset;

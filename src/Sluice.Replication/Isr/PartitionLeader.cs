@@ -202,6 +202,7 @@ public sealed partial class PartitionLeader
             bool isInSync = Array.IndexOf(assignment.Isr, id) >= 0;
             if (newEpoch || known is null) follower.Restart(isInSync, now);
             else if (!isInSync && InSync.Committed.Contains(id)) follower.OnRemoved();
+            if (assignment.LeaderEpoch > LeaderEpoch + 1) follower.Copy = null; // it may have copied from another leader in between
             followers[next++] = follower;
         }
 

@@ -73,6 +73,9 @@ internal struct FetchPartition
     /// <summary>The end of the records that the client's log and this one have in common. The epoch is −1 if they don't diverge.</summary>
     public EpochEnd Diverging;
 
+    /// <summary>For a follower: the offset below which the log lacks tombstones or markers, or 0 if the follower is past it.</summary>
+    public long RemovedEnd;
+
     /// <summary>The records with a lease on their file, or null if there are none.</summary>
     public FileRegion? Records;
 
@@ -159,6 +162,7 @@ internal struct FetchPartition
     {
         ReleaseRecords();
         Error = error;
+        RemovedEnd = 0;
         HighWatermark = LastStableOffset = LogStartOffset = -1;
     }
 
@@ -179,6 +183,7 @@ internal struct FetchPartition
         Error = ErrorCode.None;
         HighWatermark = LastStableOffset = LogStartOffset = -1;
         Diverging = new EpochEnd(-1, -1);
+        RemovedEnd = 0;
         NearerReplica = -1;
         LeaderInstead = null;
     }

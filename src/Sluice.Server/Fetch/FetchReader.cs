@@ -111,6 +111,7 @@ internal static class FetchReader
                 Fail(log, mayExist ? ErrorCode.NotLeaderOrFollower : ErrorCode.OffsetOutOfRange);
                 return;
             }
+            if (!_parameters.IsConsumer && !MayGoOnCopying(log, leader!)) return;
             if (!_parameters.IsConsumer && Target.FetchOffset < log.LocalStartOffset)
             {
                 Target.Fail(ErrorCode.OffsetMovedToTieredStorage);
@@ -133,6 +134,21 @@ internal static class FetchReader
             }
             if (route == RelayRoute.None) ReadRecords(log, upper);
             else ReadRelayed(log, leader!, route, upper);
+        }
+
+        /// <summary>
+        /// Returns false if the follower has missed tombstones or markers. It then hears that its log diverges from offset 0 on, which also
+        /// makes Apache Kafka and earlier releases copy the log anew.
+        /// </summary>
+        private bool MayGoOnCopying(PartitionLog log, PartitionLeader leader)
+        {
+            Target.RemovedEnd = log.FindRemovedEnd(Target.FetchOffset);
+            bool isEmpty = Target.FetchOffset == 0 || (Target.FetchOffset <= Target.FollowerStart && Target.LastFetchedEpoch < 0);
+            if (Target.RemovedEnd == 0 && !isEmpty) return true;
+            var facts = new CopyFacts(isEmpty, IsBelowRemovals: Target.RemovedEnd > 0, log.RemovalCount, log.NeedsRepair);
+            CopyVerdict verdict = leader.JudgeCopy(_parameters.ReplicaId, in facts);
+            if (verdict == CopyVerdict.CopyAnew) Target.Diverging = new EpochEnd(Math.Max(0, Target.LastFetchedEpoch), 0);
+            return verdict == CopyVerdict.GoOn;
         }
 
         private readonly RelayRoute ChooseRoute(PartitionLog log, PartitionLeader leader, ref long upper)

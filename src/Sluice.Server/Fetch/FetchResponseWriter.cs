@@ -1,6 +1,7 @@
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
+using Sluice.Server.Replicas.Followers;
 using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Requests;
 using Sluice.Storage.Indexes;
@@ -151,7 +152,9 @@ internal static class FetchResponseWriter
         bool namesLeader = version >= FirstVersionWithLeader
             && target.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch;
         PartitionImage? leader = namesLeader ? hints.Find(target.Topic, target.Index) : null;
-        writer.WriteUnsignedVarint((diverging ? 1u : 0) + (leader is null ? 0 : 1u) + (target.Stored is null ? 0 : 1u));
+        bool hasRemovals = target.RemovedEnd > 0 && version >= FetchedPartitions.LowestVersion;
+        writer.WriteUnsignedVarint(
+            (diverging ? 1u : 0) + (leader is null ? 0 : 1u) + (target.Stored is null ? 0 : 1u) + (hasRemovals ? 1u : 0));
         if (diverging)
         {
             int tag = writer.BeginTag(0);
@@ -162,5 +165,11 @@ internal static class FetchResponseWriter
         }
         if (leader is not null) LeaderHints.WriteLeader(writer, tag: 1, leader);
         if (target.Stored is { } stored) RelayPointers.Write(writer, stored);
+        if (hasRemovals)
+        {
+            int tag = writer.BeginTag(FetchedPartitions.RemovedEndTag);
+            writer.WriteInt64(target.RemovedEnd);
+            writer.EndTag(tag);
+        }
     }
 }

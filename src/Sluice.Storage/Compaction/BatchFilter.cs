@@ -35,6 +35,9 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
     /// <summary>The lowest offset of a tombstone that no compaction had met before.</summary>
     public long FirstNewTombstone { get; private set; } = long.MaxValue;
 
+    /// <summary>The offset after the last tombstone or marker whose time was over, or 0.</summary>
+    public long RemovedEnd { get; private set; }
+
     /// <summary>
     /// The producers whose next marker must stay, because a snapshot has them in a transaction. A recovery that began with this snapshot
     /// would never see the transaction end.
@@ -132,7 +135,12 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
         bool setHorizon = NeedsHorizon(header);
         bool hasExpired = !setHorizon && plan.ExpiryNowMs >= header.BaseTimestamp;
         if (hasExpired && isInSnapshot) return BatchOutcome.Kept; // only a round with new segments or retention ends the snapshot
-        if (hasExpired && !hadData && !plan.KeepsMarkers) return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;
+        if (hasExpired && !hadData && !plan.PostponesRemovals)
+        {
+            RemovedEnd = header.LastOffset + 1;
+            return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;
+        }
+
         _markersMs = Math.Min(_markersMs, setHorizon ? NewHorizonMs : header.BaseTimestamp);
         return setHorizon ? Rewrite(in batch, setHorizon) : BatchOutcome.Kept;
     }
@@ -152,7 +160,7 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
     private int Choose(in RecordBatchView batch, out bool hasTombstone)
     {
         RecordBatchHeader header = batch.Header;
-        bool mayDropTombstones = header.HasDeleteHorizon && plan.ExpiryNowMs >= header.BaseTimestamp;
+        bool mayDropTombstones = header.HasDeleteHorizon && plan.ExpiryNowMs >= header.BaseTimestamp && !plan.PostponesRemovals;
         int left = 0;
         hasTombstone = false;
         _stays.Clear();
@@ -160,14 +168,15 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
         for (long previous = header.BaseOffset - 1; records.Read(); previous = records.Offset)
         {
             ThrowIfOutOfOrder(records.Offset, previous, in header);
-            bool stays = records.Offset > newest.LastOffset
-                || (!records.KeyIsNull && newest.IsNewest(records.Key, records.Offset) && !(records.ValueIsNull && mayDropTombstones));
+            bool isCompared = records.Offset <= newest.LastOffset;
+            bool stays = !isCompared || (!records.KeyIsNull && newest.IsNewest(records.Key, records.Offset));
+            if (stays && isCompared && records.ValueIsNull && mayDropTombstones) (stays, RemovedEnd) = (false, records.Offset + 1);
             _stays.Add(stays);
             if (!stays) continue;
             left++;
 
             // A tombstone gets its delete horizon only in the round that removes the older values of its key.
-            if (!records.ValueIsNull || records.Offset > newest.LastOffset) continue;
+            if (!records.ValueIsNull || !isCompared) continue;
             hasTombstone = true;
             if (!header.HasDeleteHorizon) FirstNewTombstone = Math.Min(FirstNewTombstone, records.Offset);
         }

@@ -32,6 +32,9 @@ internal sealed class CleanedSegment : IDisposable
 
     public LogSegment Segment { get; }
 
+    /// <summary>True if it may lack tombstones or markers that the segments which it replaces have.</summary>
+    public bool HasRemovals { get; set; }
+
     /// <summary>Appends a batch.</summary>
     public void Append(ReadOnlySpan<byte> batch, long lastOffset, long maxTimestampMs)
     {

@@ -52,11 +52,8 @@ internal sealed class CompactionPlan
     /// <summary>Tombstones whose delete horizon is before this time are removed.</summary>
     public long ExpiryNowMs { get; }
 
-    /// <summary>
-    /// True if another replica may have the records of a transaction but not its marker. If it could not copy that marker any more, the
-    /// producer's next one would decide on those records.
-    /// </summary>
-    public bool KeepsMarkers { get; private init; }
+    /// <summary>True if tombstones and markers stay beyond their time, because a follower would have to begin its copy again.</summary>
+    public bool PostponesRemovals { get; private init; }
 
     /// <summary>
     /// False if the round only removes leftovers. If it also took the dirty segments, it would leave new tombstones, each round would lead
@@ -94,10 +91,10 @@ internal sealed class CompactionPlan
     }
 
     /// <summary>Returns null if nothing can be compacted. Called by the log's writer.</summary>
-    public static CompactionPlan? Create(LogState state, long nowMs, long expiryNowMs, bool keepsMarkers)
+    public static CompactionPlan? Create(LogState state, long nowMs, long expiryNowMs, bool postpones)
     {
         SegmentToCompact[] measures = CompactionSurvey.Segments(state, expiryNowMs);
-        LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs, expiryNowMs, keepsMarkers);
+        LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs, expiryNowMs, postpones);
         if (dirtiness is { DirtyBytes: 0, HasExpired: false }) return null;
 
         // A round that has not ended may have set horizons in dirty segments.
@@ -109,7 +106,7 @@ internal sealed class CompactionPlan
         while (count < measures.Length - 1 && measures[count].BaseOffset < end) count++;
         return new CompactionPlan(state, measures[..count], dirtiness.FirstDirtyOffset, nowMs, expiryNowMs)
         {
-            KeepsMarkers = keepsMarkers,
+            PostponesRemovals = postpones,
             ReadsKeys = readsKeys,
             HasOwnHorizons = left.AreOwn,
             LowersHorizons = left.OutlastRetention(state.Settings),

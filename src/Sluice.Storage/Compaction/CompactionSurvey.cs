@@ -6,7 +6,7 @@ namespace Sluice.Storage.Compaction;
 /// <summary>Collects what <see cref="CompactionPolicy"/> needs to know about a log. Called by the log's writer.</summary>
 internal static class CompactionSurvey
 {
-    public static LogDirtiness Measure(LogState state, SegmentToCompact[] segments, long nowMs, long expiryNowMs, bool keepsMarkers)
+    public static LogDirtiness Measure(LogState state, SegmentToCompact[] segments, long nowMs, long expiryNowMs, bool postpones)
     {
         long cleanerOffset;
         long lastStableOffset;
@@ -23,7 +23,7 @@ internal static class CompactionSurvey
             CompactionPolicy.Measure(segments, state.Settings, cleanerOffset, lastStableOffset, flushedEnd, nowMs, expiryNowMs);
         if (cleanerOffset <= segments[0].BaseOffset || cleanerOffset > dirtiness.EndOffset) return dirtiness;
         bool hasProducers = state.Producers.Entries.Count > 0;
-        return dirtiness with { HasExpired = LeftoversFile.Find(state).AreDue(state.Settings, expiryNowMs, keepsMarkers, hasProducers) };
+        return dirtiness with { HasExpired = LeftoversFile.Find(state).AreDue(state.Settings, expiryNowMs, postpones, hasProducers) };
     }
 
     /// <summary>Timestamps are read, perhaps from the disk, only if a setting of the topic needs them.</summary>

@@ -26,7 +26,7 @@ internal sealed record Leftovers(long CleanerOffset, long TombstonesMs, long Mar
         settings.DeleteRetentionMs < RetentionMs && Math.Min(TombstonesMs, MarkersMs) != Never;
 
     /// <summary>True if a round would remove something, or bring its end nearer, or if only a round can tell.</summary>
-    public bool AreDue(LogSettings settings, long expiryNowMs, bool keepsMarkers, bool hasProducers) =>
-        expiryNowMs >= TombstonesMs || (expiryNowMs >= MarkersMs && !keepsMarkers) || (AwaitsProducers && !hasProducers)
+    public bool AreDue(LogSettings settings, long expiryNowMs, bool postpones, bool hasProducers) =>
+        (expiryNowMs >= Math.Min(TombstonesMs, MarkersMs) && !postpones) || (AwaitsProducers && !hasProducers)
         || OutlastRetention(settings);
 }

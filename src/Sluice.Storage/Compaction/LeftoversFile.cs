@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Sluice.Base;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
@@ -7,73 +8,169 @@ using Sluice.Storage.Logs;
 namespace Sluice.Storage.Compaction;
 
 /// <summary>
-/// Keeps the <see cref="Leftovers"/> of a log in its folder, so that a start need not read all compacted logs. The file is only a hint: if
-/// it is missing, damaged or out of date, the log gets one more round. Apache Kafka ignores it. It has one line of numbers:
+/// Keeps the <see cref="Leftovers"/> and the <see cref="RemovalMark"/> of a log in its folder. Apache Kafka ignores the file. Each line has
+/// numbers, and either may be missing:
 /// <code>
-/// version = 0 | cleaner offset | horizon of tombstones | horizon of markers | delete.retention.ms | 1 if it awaits producers, or 0
+/// 0 | cleaner offset | horizon of tombstones | horizon of markers | delete.retention.ms | 1 if it awaits producers, or 0
+/// 1 | cleaner offset | end offset of the mark | its leader epoch + 1 | CRC-32C of the line up to here
 /// </code>
+/// Without the first line, the log gets one more round. Without the second, or if another program has compacted the log further, all that
+/// is compacted counts as removed.
 /// </summary>
 internal static class LeftoversFile
 {
     public const string Name = "compaction-leftovers";
 
-    /// <summary>Writer: returns what is known about the log. Only the first call reads the disk.</summary>
-    public static Leftovers Find(LogState state)
+    /// <summary>The cleaner and the log's writer may write the file at the same time.</summary>
+    private const string StageOfWriter = ".writer" + AtomicFile.StageSuffix;
+
+    /// <summary>Reads the file of a log that is being opened, and whose offsets are set.</summary>
+    public static void Load(LogState state, IReadOnlyList<DiskEntry> listing)
     {
-        Leftovers? known;
-        using (state.Lock.EnterScope()) known = state.Leftovers;
-        known ??= Read(state);
-        using (state.Lock.EnterScope())
+        long knownTo = 0;
+        foreach (string line in listing.Any(static entry => entry.Name == Name) ? ReadLines(state) : [])
         {
-            state.Leftovers ??= known;
-            return state.Leftovers.CleanerOffset == state.CleanerOffset ? state.Leftovers : Leftovers.Unknown;
+            switch (ParseNumbers(line))
+            {
+                case [0, var offset, var tombstonesMs, var markersMs, var retentionMs, (0 or 1) and var awaits]:
+                    state.Leftovers = new Leftovers(offset, tombstonesMs, markersMs, retentionMs, AwaitsProducers: awaits == 1);
+                    break;
+                case [1, var offset, var end, <= int.MaxValue and var epoch, var sum] when sum == SumOf(line[..line.LastIndexOf(' ')]):
+                    (knownTo, state.Removals) = (offset, new RemovalMark(end, (int)epoch - 1));
+                    break;
+            }
         }
+
+        if (state.CleanerOffset > knownTo) RaiseMark(state, state.CleanerOffset);
     }
 
-    /// <summary>A round begins, which may set horizons and never end. The folder is flushed before a segment is replaced.</summary>
+    /// <summary>Returns what is known about the log.</summary>
+    public static Leftovers Find(LogState state)
+    {
+        using var held = state.Lock.EnterScope();
+        return state.Leftovers.CleanerOffset == state.CleanerOffset ? state.Leftovers : Leftovers.Unknown;
+    }
+
+    /// <summary>Cleaner: a round begins, which may set horizons and never end.</summary>
     public static void Forget(LogState state)
     {
         using (state.Lock.EnterScope()) state.Leftovers = Leftovers.Unknown;
-        state.Directory.Disk.DeleteFile(PathOf(state));
+        Write(state, AtomicFile.StageSuffix);
     }
 
-    /// <summary>A round has ended.</summary>
+    /// <summary>Cleaner: a segment is about to lose tombstones or markers below an offset. Throws if that can't be noted.</summary>
+    public static void BeforeRemoval(LogState state, long endOffset)
+    {
+        RaiseMark(state, endOffset);
+        Write(state, AtomicFile.StageSuffix);
+    }
+
+    /// <summary>Cleaner: a round has ended.</summary>
     public static void Save(LogState state, Leftovers left)
     {
         using (state.Lock.EnterScope()) (state.CleanerOffset, state.Leftovers) = (left.CleanerOffset, left);
-        string text = string.Create(
-            CultureInfo.InvariantCulture,
-            $"0 {left.CleanerOffset} {left.TombstonesMs} {left.MarkersMs} {left.RetentionMs} {(left.AwaitsProducers ? 1 : 0)}\n");
-        try
-        {
-            AtomicFile.Write(state.Directory.Disk, PathOf(state), Encoding.ASCII.GetBytes(text));
-        }
-        catch (DiskException e) when (e.Failure == DiskFailure.Full)
-        {
-            // The log is compacted nevertheless.
-        }
+        TryWrite(state, AtomicFile.StageSuffix); // the log is compacted nevertheless
     }
 
-    private static string PathOf(LogState state) => $"{state.Path}/{Name}";
+    /// <summary>Writer: a repair is about to put records below an offset into the log that another replica has compacted.</summary>
+    public static void BeforeRepair(LogState state, long endOffset)
+    {
+        RaiseMark(state, endOffset);
+        TryWrite(state, StageOfWriter);
+    }
 
-    private static Leftovers Read(LogState state)
+    /// <summary>Writer: the log will copy from one with this mark. Returns false, and changes nothing, if the disk is full.</summary>
+    public static bool TryInherit(LogState state, RemovalMark mark)
+    {
+        RemovalMark before;
+        using (state.Lock.EnterScope())
+        {
+            before = state.Removals;
+            state.Removals = before.With(mark, state.Epochs, state.LogEndOffset);
+        }
+
+        if (TryWrite(state, StageOfWriter)) return true;
+        using var held = state.Lock.EnterScope();
+        if (state.Removals == mark) state.Removals = before;
+        return false;
+    }
+
+    /// <summary>Writer: writes the file into the folder that the log is being moved to.</summary>
+    public static void CopyTo(LogState state, IDisk disk, string folder)
+    {
+        if (state.Settings.IsCompact || state.Removals.EndOffset > 0)
+            AtomicFile.Write(disk, $"{folder}/{Name}", Encoding.ASCII.GetBytes(Format(state)));
+    }
+
+    private static void RaiseMark(LogState state, long endOffset)
+    {
+        using var held = state.Lock.EnterScope();
+        var mark = new RemovalMark(endOffset, state.Epochs.EpochAt(endOffset - 1));
+        state.Removals = state.Removals.With(mark, state.Epochs, state.LogEndOffset);
+    }
+
+    private static bool TryWrite(LogState state, string stage)
     {
         try
         {
-            return Parse(AtomicFile.Read(state.Directory.Disk, PathOf(state), AtomicFile.MaxSmallBytes) ?? []);
+            Write(state, stage);
+            return true;
+        }
+        catch (DiskException e) when (e.IsLackOfSpace)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>If the other lane has changed something meanwhile, this one may have replaced its file, and so writes again.</summary>
+    private static void Write(LogState state, string stage)
+    {
+        string? written = null;
+        while (Format(state) is var text && text != written)
+        {
+            AtomicFile.Write(state.Directory.Disk, $"{state.Path}/{Name}", Encoding.ASCII.GetBytes(text), stage);
+            written = text;
+        }
+    }
+
+    private static string Format(LogState state)
+    {
+        Leftovers left;
+        string mark;
+        using (state.Lock.EnterScope())
+        {
+            left = state.Leftovers;
+            mark = Join(1, state.CleanerOffset, state.Removals.EndOffset, state.Removals.Epoch + 1L);
+        }
+
+        string first = left.CleanerOffset < 0
+            ? ""
+            : Join(0, left.CleanerOffset, left.TombstonesMs, left.MarkersMs, left.RetentionMs, left.AwaitsProducers ? 1 : 0) + "\n";
+        return $"{first}{mark} {Join(SumOf(mark))}\n";
+    }
+
+    private static string Join(params long[] numbers) =>
+        string.Join(' ', numbers.Select(static number => number.ToString(CultureInfo.InvariantCulture)));
+
+    private static long SumOf(string text) => Crc32C.Compute(Encoding.ASCII.GetBytes(text));
+
+    private static string[] ReadLines(LogState state)
+    {
+        try
+        {
+            byte[] bytes = AtomicFile.Read(state.Directory.Disk, $"{state.Path}/{Name}", AtomicFile.MaxSmallBytes) ?? [];
+            return Encoding.ASCII.GetString(bytes).Split('\n', 3);
         }
         catch (CheckpointFormatException)
         {
-            return Leftovers.Unknown;
+            return [];
         }
     }
 
-    private static Leftovers Parse(byte[] bytes)
+    /// <summary>Returns no numbers if a field is none, or is negative.</summary>
+    private static long[] ParseNumbers(string line)
     {
-        string[] fields = Encoding.ASCII.GetString(bytes).TrimEnd().Split(' ', 7);
-        return Array.ConvertAll(fields, static field => TextCheckpoint.TryNumber(field, out long number) ? number : -1)
-            is [0, >= 0 and var offset, >= 0 and var tombstonesMs, >= 0 and var markersMs, >= 0 and var retentionMs, 0 or 1] numbers
-            ? new Leftovers(offset, tombstonesMs, markersMs, retentionMs, AwaitsProducers: numbers[^1] == 1)
-            : Leftovers.Unknown;
+        long[] numbers = Array.ConvertAll(line.Split(' ', 7), static field => TextCheckpoint.TryNumber(field, out long one) ? one : -1);
+        return numbers.Min() < 0 ? [] : numbers;
     }
 }

@@ -67,6 +67,8 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
 
             if (_cleaned is null) continue;
             _cleaned.Finish();
+            _cleaned.HasRemovals = _filter.RemovedEnd > ToReplace[0].BaseOffset;
+            if (_cleaned.HasRemovals) LeftoversFile.BeforeRemoval(plan.State, _filter.RemovedEnd);
             yield return CompactionStep.Replace;
         }
     }

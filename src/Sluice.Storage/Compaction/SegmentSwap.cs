@@ -35,6 +35,7 @@ internal static class SegmentSwap
         {
             foreach (LogSegment replaced in old) replaced.IsReplaced = true;
             state.Segments.Replace(at, old.Length, segment);
+            if (cleaned.HasRemovals) state.RemovalCount++;
             segment.Sound.Add(new SoundRun(0, segment.SizeBytes, segment.BaseOffset, state.Segments[at + 1].BaseOffset));
         }
 

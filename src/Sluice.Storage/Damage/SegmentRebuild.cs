@@ -154,6 +154,8 @@ public sealed class SegmentRebuild : IDisposable
                 ProducerSnapshots.Write(state, _doneTo, _producers);
                 LogClose.FlushFile(state, SegmentFiles.Path(state.Path, _doneTo, SegmentFiles.ProducerSnapshot));
             }
+            files.HasRemovals = _isCompacted && files.Segment.SizeBytes != (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes);
+            if (files.HasRemovals) LeftoversFile.BeforeRepair(state, Math.Min(_doneTo, state.HighWatermark));
             if (_doneTo < EndOffset) SplitOffRest(nowMs);
             return SegmentSwap.TryReplace(state, [_old.Segment], files, () =>
             {

@@ -101,8 +101,13 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// <summary>The log was compacted up to this offset.</summary>
     public long CleanerOffset { get; set; }
 
-    /// <summary>What compaction has left for later, or null if <see cref="LeftoversFile"/> was not read yet.</summary>
-    public Leftovers? Leftovers { get; set; }
+    /// <summary>What compaction has left for later.</summary>
+    public Leftovers Leftovers { get; set; } = Leftovers.Unknown;
+
+    public RemovalMark Removals { get; set; }
+
+    /// <summary>Counts the segments that were replaced by one with fewer tombstones or markers, since the log was opened.</summary>
+    public int RemovalCount { get; set; }
 
     /// <summary>Counts truncations and moves to other directories. What was prepared before one no longer fits to the log.</summary>
     public long Version { get; set; }

@@ -337,7 +337,7 @@ public sealed partial class PartitionLog : IDisposable
     /// <param name="limits">How much memory the round may use.</param>
     /// <param name="nowMs">The current time.</param>
     /// <param name="expiryNowMs">The time by which tombstones expire and records are old enough. See <see cref="ExpiryClock"/>.</param>
-    /// <param name="keepsMarkers">True if no marker of a transaction may be removed, because another replica may still need it.</param>
+    /// <param name="keepsMarkers">True if no marker or tombstone may be removed, because another replica is copying the log.</param>
     public LogCompaction? BeginCompaction(CompactionLimits limits, long nowMs, long expiryNowMs, bool keepsMarkers = false)
     {
         if (!CanBeCompacted) return null;

@@ -1,5 +1,6 @@
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Directories;
+using Sluice.Storage.Compaction;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
@@ -207,6 +208,7 @@ public sealed class FutureLog
         using (IDiskFile topicId = Target.Disk.Open(TopicIdPath, DiskOpenMode.ReadWrite)) topicId.Flush();
         new LeaderEpochCheckpointFile(Target.Disk, $"{Path}/{LeaderEpochCheckpointFile.Name}").Write(epochs);
         _state.LocalStartFile?.Write(Target.Disk, Path);
+        LeftoversFile.CopyTo(_state, Target.Disk, Path);
         Target.Disk.SyncDirectory(Path);
         FlushOldFolder();
     }

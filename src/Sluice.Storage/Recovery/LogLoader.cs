@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Compaction;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Remote;
@@ -40,6 +41,7 @@ internal sealed class LogLoader(LogState state, LogOpenState opening, long nowMs
         if (recovery.ScannedFrom is null) recovery.LoadProducersAtEnd();
         else recovery.RenewSnapshots(state.LogEndOffset);
         state.SetHighWatermark(opening.HighWatermark);
+        LeftoversFile.Load(state, listing);
         tiered?.Extend(state, facts.CheckpointedStart, epochs);
         if (state.Damage.IsTracked) check?.Finish(recovery.ScannedFrom);
         state.ResumePoints.OnOpened();

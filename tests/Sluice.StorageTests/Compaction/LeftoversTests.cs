@@ -64,7 +64,7 @@ public sealed class LeftoversTests : IDisposable
     }
 
     [Fact]
-    public void Empty_batches_go_with_their_producer_and_markers_later_if_all_replicas_have_them()
+    public void Empty_batches_go_with_their_producer_and_markers_later_unless_a_follower_is_copying()
     {
         _log.WriteInTransaction(7, 0, "a=1");
         _log.End(7, isCommit: true);

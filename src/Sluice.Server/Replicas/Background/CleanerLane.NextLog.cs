@@ -18,9 +18,9 @@ internal sealed partial class CleanerLane
         Func<PartitionLog, long> timeOf = ReadExpiryTime();
         foreach (Partition partition in candidates)
         {
+            bool postpones = partition.PostponesRemovals(Lane.Now);
             partition.RunAsWriter(
-                Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, timeOf(log), !partition.AreAllInSync),
-                dirtiness => OnMeasured(partition, dirtiness));
+                Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, timeOf(log), postpones), dirtiness => OnMeasured(partition, dirtiness));
         }
 
         OnMeasured(null, default);

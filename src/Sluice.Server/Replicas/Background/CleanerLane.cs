@@ -105,7 +105,11 @@ internal sealed partial class CleanerLane
         CompactionLimits limits = Settings.Limits;
         Services.Memory.Add(_tableBytes = limits.MapBytes);
         Func<PartitionLog, long> timeOf = ReadExpiryTime();
-        partition.RunAsWriter(Lane, (log, nowMs) => log.BeginCompaction(limits, nowMs, timeOf(log), !partition.AreAllInSync), compaction =>
+        bool postpones = partition.PostponesRemovals(Lane.Now);
+
+        // Followers copy the delete horizons. Those of a clock that is behind would be over at once.
+        long nowMs = Math.Max(Lane.NowMs, partition.Services.Standing.AgreedTimeMs(Lane.Now, Lane.NowMs));
+        partition.RunAsWriter(Lane, (log, _) => log.BeginCompaction(limits, nowMs, timeOf(log), postpones), compaction =>
         {
             if (!ReferenceEquals(_partition, partition))
             {

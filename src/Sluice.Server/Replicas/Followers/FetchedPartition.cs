@@ -20,6 +20,9 @@ internal readonly record struct FetchedPartition
     /// <summary>The end of the records that both logs have in common. The epoch is −1 if they don't diverge.</summary>
     public EpochEnd Diverging { get; init; }
 
+    /// <summary>The leader's log lacks tombstones or markers below this offset. It is 0 if the follower is past them.</summary>
+    public long RemovedEnd { get; init; }
+
     /// <summary>Where the records begin in the response.</summary>
     public int RecordsStart { get; init; }
 

@@ -12,6 +12,8 @@ internal ref struct FetchedPartitions
     /// <summary>The first version that names topics by their ids. Every broker that Sluice can work with knows it.</summary>
     public const short LowestVersion = 13;
 
+    public const uint RemovedEndTag = 10380;
+
     private const uint DivergingTag = 0;
 
     private readonly int _bodyStart;
@@ -81,20 +83,22 @@ internal ref struct FetchedPartitions
             LogStartOffset = logStartOffset,
             RecordsStart = _bodyStart + recordsEnd - records.Length,
             RecordsLength = records.Length,
-            Diverging = ReadTags(out RelayPointer[]? stored),
+            Diverging = ReadTags(out RelayPointer[]? stored, out long removedEnd),
             Stored = stored,
+            RemovedEnd = FetchedPartition.IsPlausible(removedEnd) ? removedEnd : 0,
         };
     }
 
-    private EpochEnd ReadTags(out RelayPointer[]? stored)
+    private EpochEnd ReadTags(out RelayPointer[]? stored, out long removedEnd)
     {
-        stored = null;
+        (stored, removedEnd) = (null, 0);
         var diverging = new EpochEnd(-1, -1);
         for (int count = _reader.ReadTagCount(); count > 0; count--)
         {
             uint tag = _reader.ReadTag(out int end);
             if (tag == DivergingTag) diverging = new EpochEnd(_reader.ReadInt32(), _reader.ReadInt64());
             if (tag == RelayPointers.Tag) stored = RelayPointers.Read(ref _reader);
+            if (tag == RemovedEndTag) removedEnd = _reader.ReadInt64();
             _reader.SkipTag(end);
         }
         return diverging;

@@ -4,7 +4,7 @@ using Sluice.Server.Network.Authorization;
 
 namespace Sluice.Server.Replicas.Followers;
 
-/// <summary>What is logged about the copies of logs on this node: events 80 to 84, 92, 93 and 173.</summary>
+/// <summary>What is logged about the copies of logs on this node: events 80 to 84, 92, 93, 173 and 10380.</summary>
 internal static partial class FollowerLogMessages
 {
     [LoggerMessage(80, LogLevel.Error, "Node {Leader} has sent damaged records of {Partition}. They are requested again.")]
@@ -32,6 +32,11 @@ internal static partial class FollowerLogMessages
     [LoggerMessage(93, LogLevel.Information, "Followers ask for less than replica.fetch.response.max.bytes, because {Fetchers} fetchers "
         + "share {Bytes} bytes. If they catch up too slowly, give this node more memory, or raise queued.max.request.bytes.")]
     public static partial void FetchesLimited(this ILogger log, int fetchers, long bytes);
+
+    [LoggerMessage(10380, LogLevel.Warning, "{Partition} is copied anew from its leader. This replica ends at offset {EndOffset}, and "
+        + "compaction has removed tombstones or transaction markers up to offset {RemovedEnd}, so deleted keys could come back. That "
+        + "happens to a replica that was away for longer than delete.retention.ms.")]
+    public static partial void CopiedAnew(this ILogger log, TopicPartition partition, long endOffset, long removedEnd);
 
     [LoggerMessage(173, LogLevel.Warning, "Broker {Leader} does not allow this node to copy its records: " + NodeAuthorizer.Remedy + ".")]
     public static partial void NotAllowedToCopy(this ILogger log, int leader);

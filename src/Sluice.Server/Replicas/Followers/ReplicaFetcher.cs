@@ -281,11 +281,17 @@ internal sealed partial class ReplicaFetcher(FollowerServices services, int lead
                 _failures.OnPartitionFailed(followed.Partition.Name, ErrorCode.CorruptMessage, lane.Now);
                 RetryLater(followed, _settings.BackoffMs);
                 break;
+            case ErrorCode.None when fetched is { Diverging: { Epoch: >= 0, EndOffset: 0 }, RemovedEnd: > 0 }:
+                CopyAnew(followed, fetched.RemovedEnd);
+                break;
             case ErrorCode.None when fetched.Diverging.Epoch >= 0:
                 Truncate(followed, fetched.Diverging);
                 break;
             case ErrorCode.None when followed.Partition.EndsWithUncheckedRecords(followed.LeaderEpoch, fetched.LogStartOffset):
                 DropUncheckedRecords(followed, fetched.LogStartOffset);
+                break;
+            case ErrorCode.None when MustInheritRemovals(followed, fetched):
+                InheritRemovals(followed, fetched.RemovedEnd);
                 break;
             case ErrorCode.None when Stored?.TryNote(followed, fetched) == true:
                 break;

@@ -27,6 +27,17 @@ internal sealed partial class Partition
         log.TruncateTo(end, nowMs);
     }
 
+    /// <summary>
+    /// Removes all records, because the leader can't send the tombstones or markers that belong to them any more. A crash leaves a log that
+    /// is empty or ends even earlier, so the leader decides the same again. Only for <see cref="PartitionWork"/>.
+    /// </summary>
+    public void TruncateForNewCopy(long removedEnd, int leaderEpoch, long nowMs, ILogger logger)
+    {
+        if (!IsFollowing(leaderEpoch)) return;
+        logger.CopiedAnew(Name, _log!.LogEndOffset, removedEnd);
+        _log.TruncateTo(0, nowMs);
+    }
+
     /// <summary>Removes everything from the first lost record on, to copy it again. Only for <see cref="PartitionWork"/>.</summary>
     public void TruncateAtLoss(int leaderEpoch, long nowMs, ILogger logger)
     {

@@ -3,6 +3,7 @@ using Sluice.Base.Lanes;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Isr;
 using Sluice.Server.Network.Quotas;
+using Sluice.Storage.Compaction;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas.Partitions;
@@ -92,6 +93,20 @@ internal sealed partial class Partition
         }
         Propose(proposal);
         return ErrorCode.None;
+    }
+
+    /// <summary>Returns true if compaction should remove no tombstone or marker now, because a follower is copying the log.</summary>
+    public bool PostponesRemovals(Instant now)
+    {
+        using var held = _lock.EnterScope();
+        return _leader?.PostponesRemovals(now) == true;
+    }
+
+    /// <inheritdoc cref="PartitionLog.Covers"/>
+    public bool Covers(RemovalMark mark)
+    {
+        using var held = _lock.EnterScope();
+        return _log?.Covers(mark) != false;
     }
 
     /// <summary>Asks the controller to remove the followers that have been behind for too long from the in-sync replicas.</summary>

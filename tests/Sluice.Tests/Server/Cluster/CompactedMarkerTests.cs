@@ -14,7 +14,7 @@ public sealed class CompactedMarkerTests
         [.. SteppedTransactions.Settings(replicas: 3), ("log.cleaner.backoff.ms", "500"), ("log.retention.check.interval.ms", "1000")]);
 
     [Fact]
-    public void A_marker_stays_until_all_replicas_have_it()
+    public void A_marker_goes_without_the_replica_which_then_copies_the_log_anew()
     {
         SteppedClient admin = _cluster.Members[0].Connect();
         admin.CreateTopic(
@@ -31,13 +31,12 @@ public sealed class CompactedMarkerTests
         Assert.Equal(ErrorCode.None, coordinator.Connect().Ask(producer.End(isCommit: false)));
         Produce("committed", producer.WithNextEpoch());
         Assert.Equal(ErrorCode.None, coordinator.Connect().Ask(producer.WithNextEpoch().End(isCommit: true)));
-        CompactAndCountMarkers();
+        Assert.Equal(1, CompactAndCountMarkers());
         away.Start();
         ClusterFixture.WaitForBrokers(_cluster);
         Pass(5_000);
 
         Assert.Equal(["committed", "other"], away.Connect().ReadCommitted("t"));
-        Assert.Equal(1, CompactAndCountMarkers());
     }
 
     private int CompactAndCountMarkers()

@@ -1,0 +1,37 @@
+using Sluice.Base;
+
+namespace Sluice.Replication.Isr;
+
+/// <content>
+/// Keeps the replicas of a compacted log alike, although compaction waits for no replica that is away. A follower that has missed a
+/// tombstone would keep the deleted value, and one that has missed a marker would let the producer's next one decide on those records.
+/// So <b>a follower gets past removed tombstones and markers only if it has copied all its records from this leader since they went.</b>
+/// </content>
+public sealed partial class PartitionLeader
+{
+    /// <summary>A copy that has got no further for so long doesn't postpone removals any more.</summary>
+    internal const int CopyPatienceMs = 300_000;
+
+    /// <summary>Decides on the fetch of a follower whose log does not diverge, before any record is read for it.</summary>
+    internal CopyVerdict JudgeCopy(int replicaId, in CopyFacts facts)
+    {
+        if (Find(replicaId) is not { } follower) return CopyVerdict.GoOn;
+        if (follower.Copy?.RemovalCount == facts.RemovalCount) return CopyVerdict.GoOn;
+        if (facts.IsEmpty) follower.Copy = new FreshCopy(facts.RemovalCount, LogEndOffset);
+        if (facts.IsEmpty || !facts.IsBelowRemovals) return CopyVerdict.GoOn;
+
+        // A replica that could be elected must not be emptied; it lags, and so leaves the ISR. And a repair may need what it has.
+        return InSync.MayContain(replicaId) || facts.IsLeaderDamaged ? CopyVerdict.Wait : CopyVerdict.CopyAnew;
+    }
+
+    /// <summary>Returns true if compaction should remove no tombstone or marker now. Otherwise a long copy might never end.</summary>
+    internal bool PostponesRemovals(Instant now)
+    {
+        foreach (FollowerState follower in _followers)
+        {
+            if (follower.Copy is { AdvancedAt: { } advancedAt } && now.MsSince(advancedAt) < CopyPatienceMs) return true;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text;
+using Sluice.Protocol.Records;
+using Sluice.Stepped;
+using Sluice.Storage.Logs;
+using Xunit;
+using static Sluice.Tests.Server.Cluster.DamagedCluster;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>A replica of a compacted log has the keys a and b, and is away while a is deleted.</summary>
+public sealed class ReturningReplicaTests
+{
+    private const string CopiedAnew = "is copied anew";
+
+    [Theory]
+    [InlineData(0, "b c", 1)]
+    [InlineData(86_400_000, "a a b c", 0)]
+    public void It_copies_the_log_anew_only_if_the_tombstone_is_gone(int retentionMs, string keys, int copies)
+    {
+        (DamagedCluster cluster, SteppedMember away) = DeleteWhileAway(retentionMs);
+
+        cluster.Start(away);
+        cluster.WaitUntilSound();
+
+        Assert.Equal((keys, copies), (Keys(away), cluster.CountLines(CopiedAnew)));
+    }
+
+    [Fact]
+    public void A_leader_that_never_had_the_tombstone_knows_of_it_also_after_a_restart()
+    {
+        (DamagedCluster cluster, SteppedMember away) = DeleteWhileAway(retentionMs: 0);
+        SteppedMember fresh = cluster.Replicas[1];
+        cluster.Restart(fresh, fresh.ReplaceDisk);
+        cluster.WaitFor(() => cluster.State().Isr.Contains(fresh.Id) && Replica(fresh).Log?.LogEndOffset == 4);
+        cluster.Restart(fresh, static () => { });
+        cluster.WaitFor(() => cluster.State().Isr.Contains(fresh.Id));
+        cluster.Stop(cluster.Replicas[0]);
+
+        cluster.Start(away);
+        cluster.WaitFor(() => cluster.State().Isr.Contains(away.Id));
+
+        Assert.Equal("b c", Keys(away));
+    }
+
+    [Fact]
+    public void A_leader_whose_clock_is_behind_lets_no_record_and_no_tombstone_look_old()
+    {
+        var cluster = new DamagedCluster(replicas: 3, [.. Settings(retentionMs: 60_000), ("message.timestamp.type", "LogAppendTime")]);
+        SteppedMember leader = cluster.Leader();
+        cluster.Pass(2_000);
+        long beforeMs = cluster.Nodes.NowMs;
+        leader.Process!.SetWallClock(TimeSpan.FromMinutes(-5), rate: 1);
+
+        Write(cluster, "a", isTombstone: true);
+        cluster.Roll();
+        cluster.WaitFor(() => Replica(leader).Log!.CleanerOffset > 0);
+
+        RecordBatchHeader header = Batches.Headers(Read(leader, 0))[0];
+        Assert.InRange(header.MaxTimestamp, beforeMs - 1_000, cluster.Nodes.NowMs + 1_000);
+        Assert.InRange(header.BaseTimestamp - 60_000, beforeMs - 1_000, cluster.Nodes.NowMs + 1_000); // the delete horizon
+    }
+
+    private static (string, string)[] Settings(int retentionMs) =>
+        [("cleanup.policy", "compact"), ("delete.retention.ms", $"{retentionMs}"), ("min.cleanable.dirty.ratio", "0")];
+
+    private static (DamagedCluster, SteppedMember) DeleteWhileAway(int retentionMs)
+    {
+        var cluster = new DamagedCluster(replicas: 3, Settings(retentionMs));
+        SteppedMember away = cluster.Replicas[2];
+        Write(cluster, "a");
+        Write(cluster, "b");
+        cluster.Stop(away);
+        Write(cluster, "a", isTombstone: true);
+        Write(cluster, "c");
+        cluster.Roll();
+        string left = retentionMs == 0 ? "b c" : "a b c";
+        cluster.WaitFor(() => Keys(cluster.Replicas[0]) == left && Keys(cluster.Replicas[1]) == left);
+        return (cluster, away);
+    }
+
+    private static void Write(DamagedCluster cluster, string key, bool isTombstone = false)
+    {
+        using var batch = new RecordBatchBuilder(new RecordBatchSettings());
+        batch.Append(Batches.NowMs, Encoding.UTF8.GetBytes(key), isTombstone ? null : new byte[1]);
+        Assert.Equal(0, cluster.Leader().Connect().Produce(Topic, 0, batch.Build()).ErrorCode);
+    }
+
+    private static string Keys(SteppedMember member)
+    {
+        List<string> keys = [];
+        using LogReplay replay = Replica(member).Log!.Replay();
+        while (replay.MoveNext())
+        {
+            RecordBatchView.TryRead(replay.Batch, out RecordBatchView batch);
+            batch.OpenRecords(scratch: null, out RecordReader records);
+            while (records.Read()) keys.Add(Encoding.UTF8.GetString(records.Key));
+        }
+        return string.Join(' ', keys.Order(StringComparer.Ordinal));
+    }
+}
