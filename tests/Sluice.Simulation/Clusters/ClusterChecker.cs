@@ -53,6 +53,7 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
     /// </summary>
     public void CompareReplicas()
     {
+        LiveKeys.Compare(world);
         foreach (ClusterPartition partition in partitions)
         {
             if (partition.Model.IsCompact)

@@ -18,8 +18,9 @@ internal sealed class TransactionPlan
 
     private readonly short _replicas;
     private readonly bool _hasWildClocks;
-    private readonly (string, string)[] _ledgerSettings;
     private readonly (string, string)[] _trailSettings;
+    private (string, string)[] _ledgerSettings;
+    private bool _removesMarkers;
 
     public TransactionPlan(Prng random, short replicas, int minInSync, bool hasWildClocks)
     {
@@ -46,9 +47,7 @@ internal sealed class TransactionPlan
         _trailSettings = [roll, ("retention.bytes", $"{200 + random.NextInt(2000)}")];
         _ledgerSettings = [("index.interval.bytes", $"{1 << random.NextInt(13)}")];
         if (IsCompact) _ledgerSettings = [.. _ledgerSettings, roll, ("cleanup.policy", "compact"), ("min.cleanable.dirty.ratio", "0.1")];
-
-        // A follower that is away for longer than this misses markers, as in Kafka.
-        if (IsCompact && IsOneNode) _ledgerSettings = [.. _ledgerSettings, ("delete.retention.ms", $"{random.NextInt(2000)}")];
+        if (IsCompact && IsOneNode) RemoveMarkers(random);
     }
 
     /// <summary>The partition whose records soon disappear, also those of open transactions.</summary>
@@ -71,6 +70,9 @@ internal sealed class TransactionPlan
 
     public bool HasTrail { get; }
 
+    /// <summary>True if producers of the old protocol give the sequences of an aborted batch to the next one, as librdkafka does.</summary>
+    public bool ReusesSequences { get; private set; }
+
     public (string, string)[] Settings { get; }
 
     /// <summary>All partitions that transactions write to.</summary>
@@ -84,13 +86,23 @@ internal sealed class TransactionPlan
 
     /// <summary>True if the partition may lose what it knew about a producer.</summary>
     public bool MayForgetProducers(TopicPartition partition) =>
-        _hasWildClocks || partition == Trail || (partition.Topic == Ledger && IsCompact && IsOneNode);
+        _hasWildClocks || partition == Trail || (partition.Topic == Ledger && _removesMarkers);
+
+    /// <summary>Lets producers reuse sequences, and lets followers that are away miss markers.</summary>
+    public void AddReusesAndRemovals(Prng random)
+    {
+        ReusesSequences = true;
+        if (IsCompact && !_removesMarkers) RemoveMarkers(random);
+    }
 
     public void CreateTopics(SteppedClient admin)
     {
         admin.CreateTopic(Ledger, LedgerPartitions, _replicas, _ledgerSettings);
         if (HasTrail) admin.CreateTopic(Trail.Topic, 1, _replicas, _trailSettings);
     }
+
+    private void RemoveMarkers(Prng random) =>
+        (_removesMarkers, _ledgerSettings) = (true, [.. _ledgerSettings, ("delete.retention.ms", $"{random.NextInt(2000)}")]);
 
     private static IEnumerable<TopicPartition> PartitionsOf(string topic, int count) =>
         Enumerable.Range(0, count).Select(index => new TopicPartition(topic, index));

@@ -7,11 +7,12 @@ using Sluice.Stepped;
 
 namespace Sluice.Simulation.Transactions;
 
-/// <summary>A run with only transactional clients. Some faults aim at their coordinators.</summary>
+/// <summary>A run with transactional clients, and one that deletes keys. Some faults aim at their coordinators.</summary>
 internal sealed class TransactionSimulation : WorkloadSimulation
 {
     private readonly ClusterTransactions _transactions;
     private readonly CoordinatorFaults _aimed;
+    private KeyDeleter? _deleter;
 
     private TransactionSimulation(ClusterWorld world, ClusterPlan plan)
         : base(world, plan)
@@ -20,18 +21,21 @@ internal sealed class TransactionSimulation : WorkloadSimulation
         _aimed = new CoordinatorFaults(world, Faults, [.. _transactions.StateLogs]);
         SteppedClient admin = world.Brokers[0].Connect();
         plan.Transactions!.CreateTopics(admin);
+        if (!plan.Transactions.IsOneNode) _deleter = new KeyDeleter(world, world.Random.Stream("keys"));
+        _deleter?.CreateTopic(admin, replicas: 3);
         admin.CreateTransactionTopic();
         admin.Call<FindCoordinatorResponse>(ApiKey.FindCoordinator, 3, new FindCoordinatorRequest { Key = "x" });
         world.Cluster.Scheduler.RunFor(1000, int.MaxValue);
         if (world.Random.NextInt(3) == 0) OldProducers.Create(world, _transactions.Ids);
     }
 
-    protected override bool IsDone => _transactions.AreDone;
+    protected override bool IsDone => _transactions.AreDone && LiveKeys.AreAtRest(World, KeyDeleter.Partition);
 
     public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows)
     {
         var random = new Prng(seed, "transactions");
         var plan = new ClusterPlan(random, hasAcls: false, hasTransactions: true, hasShares: false, isOneNode: random.NextInt(3) == 0);
+        plan.Transactions!.AddReusesAndRemovals(random.Stream("removals"));
         return Run(seed, isTraced, isWindows, random, plan, world => new TransactionSimulation(world, plan));
     }
 
@@ -44,11 +48,22 @@ internal sealed class TransactionSimulation : WorkloadSimulation
     {
         _transactions.FollowLogs();
         _transactions.Turn();
+        _deleter?.Turn();
     }
 
-    protected override void BeginLast() => _transactions.BeginLast();
+    protected override void BeginLast()
+    {
+        _deleter = null;
+        _transactions.BeginLast();
+    }
 
-    protected override void Check() => _transactions.Check();
+    protected override void Check()
+    {
+        _transactions.Check();
+        LiveKeys.Compare(World);
+        int copies = World.Cluster.Log.Lines.Count(static line => line.Contains("is copied anew", StringComparison.Ordinal));
+        World.Tally.Count(Counter.LogsCopiedAnew, copies);
+    }
 
     protected override string Describe() => _transactions.Describe();
 }

@@ -23,6 +23,8 @@ internal abstract partial class TransactionalProducer
     private readonly HashSet<TopicPartition> _added = [];
     private readonly Dictionary<TopicPartition, int> _sequences = [];
     private readonly Dictionary<TopicPartition, string> _committedKeys = [];
+    private readonly HashSet<TopicPartition> _reused = []; // their sequences have gone back in this epoch
+    private (TopicPartition Partition, int Sequence)? _lastBatch; // of this transaction
     private bool _meansToCommit;
     private int _timeoutMs;
     private long? _endBegunMs; // of the last transaction in this epoch
@@ -50,6 +52,7 @@ internal abstract partial class TransactionalProducer
                 response => OnAdded(response.ResultsByTopicV3AndBelow[0].ResultsByPartition[0].PartitionErrorCode));
         }
         ProduceRequest request = CreateProduce(Requests.Producer, Attempt, partition, SequenceOf(partition), texts);
+        _lastBatch = (partition, SequenceOf(partition));
         _sequences[partition] = SequenceOf(partition) + texts.Length;
         yield return () => Call<ProduceResponse>(partition, ApiKey.Produce, RaisesEpochs ? 12 : 11, request,
             response => CheckFencing(response.Responses[0].PartitionResponses[0].ErrorCode));
@@ -125,6 +128,7 @@ internal abstract partial class TransactionalProducer
             foreach ((TopicPartition partition, string value) in isCommit ? Attempt.Writes : []) _committedKeys[partition] = value;
             if (RaisesEpochs) EnterEpoch(new(response.ProducerId, response.ProducerEpoch));
             else World.Tally.Count(Counter.TransactionsOfOldProtocol);
+            if (!RaisesEpochs && !isCommit && Model.Plan.ReusesSequences && OneIn(2)) ReuseSequences();
             _needsInit = RaisesEpochs && !isCommit && !CanResume;
             return 0;
         });
@@ -135,6 +139,15 @@ internal abstract partial class TransactionalProducer
         Model.OnGranted(producer, Name);
         (Requests, _grantedMs, _endBegunMs) = (new(Id, producer), World.Cluster.NowMs, null);
         _sequences.Clear();
+        _reused.Clear();
+    }
+
+    /// <summary>Acts as if the response to the last batch had been lost, and the abort had taken the batch out of the queue.</summary>
+    private void ReuseSequences()
+    {
+        if (_lastBatch is not var (partition, sequence)) return;
+        _sequences[partition] = sequence;
+        _reused.Add(partition);
     }
 
     private short OnAdded(short error)

@@ -106,6 +106,7 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
         // As in Kafka, a former leader that is cut off tells old offsets and the results of old transactions, and expects old sequences.
         bool isFormer = StateOf(to.Broker?.View.Image, partition)?.LeaderEpoch != newest.LeaderEpoch;
         if (isFormer && key is ApiKey.OffsetFetch or ApiKey.EndTxn) return;
+        if (isFormer && _reused.Contains(partition)) return; // it may not have the abort marker
         bool mayLackBatches = (isFormer && to.Id != newest.Leader) || model.Plan.MayForgetProducers(partition);
         _wasFenced ??= model.FencedAtMs.GetValueOrDefault(id) > _grantedMs;
         int? ledgerBefore = FindRestoreEpoch(to);
@@ -119,6 +120,7 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
             if (error == ErrorCode.None) _step = null;
             else if (IsFencing(error)) OnFenced(key);
             else if (error == ErrorCode.OutOfOrderSequenceNumber && mayLackBatches) Restart();
+            else if (error == ErrorCode.UnknownProducerId && _reused.Contains(partition)) OnReuseRefused();
             else if (IsTemporary(error)) Pause(OneIn(4) ? 300 : 20);
             else throw new ViolationException("unexpected-answer", $"{Attempt.Name} gets {error} for {key}");
         });
@@ -139,6 +141,12 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
     private static bool IsFencing(ErrorCode error) => error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch
         or ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerIdMapping or ErrorCode.TransactionAbortable;
 
+    private void OnReuseRefused()
+    {
+        World.Tally.Count(Counter.RefusedReusedSequences);
+        Restart();
+    }
+
     /// <summary>The transaction may only have timed out. Then an abort is enough to go on.</summary>
     private void OnFenced(ApiKey key)
     {
@@ -153,6 +161,7 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
         (bool isLast, bool hasWork) = (IsEnding, HasWork);
         Attempt = new Attempt($"{Name}-{++_attempts}");
         _added.Clear();
+        _lastBatch = null;
         _meansToCommit = hasWork && !OneIn(AbortsOneIn);
         if (!isLast && OneIn(60)) Pause(3000); // the id may expire
         if (_needsInit || (model.Plan.ChangesVersion && OneIn(10)))
