@@ -1,6 +1,6 @@
 using Sluice.Storage.Checkpoints;
-using Sluice.Storage.Directories;
 using Sluice.Storage.Compaction;
+using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
