@@ -98,6 +98,22 @@ public sealed class ChartTests
         Assert.Equal("false", pod.Text("spec.enableServiceLinks"));
     }
 
+    [Fact]
+    public void Numbers_and_booleans_become_texts_where_texts_are_needed()
+    {
+        const string Values = "image.tag=20270101,topics[0].name=2024,pods.env[0].name=A,pods.env[0].value=5,pods.annotations.scrape=true";
+        ProgramResult result = Template(Values);
+
+        Assert.Equal("2024", Assert.Single(ReleaseIn(ObjectsIn(result)).Topics).Name);
+        Assert.All(
+            ["image: \"sluice:20270101\"", "value: \"5\"", "scrape: \"true\""],
+            line => Assert.Contains(line, result.Out, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_number_whose_digits_YAML_may_have_changed_is_refused() =>
+        Assert.Contains("Put it in quotes", Template("", "--set-json=image.tag=1.10").Error, StringComparison.Ordinal);
+
     [Theory]
     [InlineData("brokers.replica=4", "replica")]
     [InlineData("brokers.replicas=2", "needs as many brokers")]

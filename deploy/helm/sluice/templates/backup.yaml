@@ -1,3 +1,4 @@
+{{- include "sluice.convertValues" . -}}
 {{- $backup := .Values.backup | default dict }}
 {{- $place := include "sluice.backups.place" $backup }}
 {{- if and $backup.schedule (not $place) }}

@@ -1,3 +1,4 @@
+{{- include "sluice.convertValues" . -}}
 {{- include "sluice.check" . -}}
 apiVersion: v1
 kind: ConfigMap

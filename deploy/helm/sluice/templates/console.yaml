@@ -1,3 +1,4 @@
+{{- include "sluice.convertValues" . -}}
 {{- if (.Values.console).enabled }}
 {{- include "sluice.console.check" . }}
 {{- $console := .Values.console }}

@@ -1,3 +1,4 @@
+{{- include "sluice.convertValues" . -}}
 {{- $next := include "sluice.release" . | fromJson }}
 {{- /* An argument has at most 128 KiB. */}}
 {{- $_ := set $next "topics" list }}

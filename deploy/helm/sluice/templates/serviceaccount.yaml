@@ -1,3 +1,4 @@
+{{- include "sluice.convertValues" . -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,3 +1,4 @@
+{{- include "sluice.convertValues" . -}}
 # The names that nodes advertise. They need one another to get ready.
 apiVersion: v1
 kind: Service

@@ -1,3 +1,4 @@
+{{- include "sluice.convertValues" . -}}
 {{- /* All brokers are in one StatefulSet, whether they are controllers too or not. Two would each restart a broker at the same time. */}}
 {{- range $role := .Values.controllers.separate | ternary (list "broker" "controller") (list "broker") }}
 {{- $pool := get $.Values (print $role "s") }}
