@@ -141,7 +141,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.logDirectory }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} full."
-          description: Shorten the retention of large topics, or add space. Never delete segment files by hand.
+          description: >-
+            {{ with printf "sluice_disk_deleted_bytes{job=%q, instance=%q, logDirectory=%q} >= sluice_disk_total_bytes / 100"
+            $labels.job $labels.instance $labels.logDirectory | query }}Deleted topics that can still be restored take
+            {{ . | first | value | humanize1024 }}B of it.
+            "sluice topic list --deleted" shows them, and "sluice topic purge" frees their space. Do that first.
+            {{ end }}Shorten the retention of large topics, or add space. Never delete segment files by hand.
           console: /brokers
 
       # A new topic grows until its retention begins. That is no reason for an alarm while most of the disk is free.
@@ -151,7 +156,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "At this rate, the disk of {{ $labels.logDirectory }} on {{ $labels.instance }} is full within a day."
-          description: Find the topic that grows. Limit its size or its producers, or add space.
+          description: Find the topic that grows. Limit its size or its producers, purge deleted topics, or add space.
           console: /topics
 
       # A node without requests keeps its last quantiles.

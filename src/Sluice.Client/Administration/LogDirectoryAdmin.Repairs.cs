@@ -72,6 +72,7 @@ internal sealed partial class LogDirectoryAdmin
             BrokerVersion = response.SluiceVersion is "" ? null : response.SluiceVersion,
             Usage = Read(response.Usage),
             Damage = [.. storage.Damage.Select(Read)],
+            Directories = [.. response.Results.Select(Read)],
             FullDirectories = [.. storage.FullDirectories],
             BlockedRetention = [.. storage.BlockedRetention.Select(static replica => new TopicPartition(replica.Topic, replica.Partition))],
             HeldDeadLetters = [.. response.HeldLetters.Select(ShareOffsetAdmin.Read)],

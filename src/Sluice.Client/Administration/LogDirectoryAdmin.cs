@@ -103,12 +103,14 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
             {
                 TieredBytes = one.TieredSize < 0 ? null : one.TieredSize,
                 LeaderBytesPerSecond = one.BytesPerSecond < 0 ? null : one.BytesPerSecond,
+                WrittenBytesPerSecond = one.WriteRate < 0 ? null : one.WriteRate,
             };
         return new LogDirectoryDescription(directory.LogDir, [.. replicas])
         {
             Error = AdminErrors.OfBroker($"use the directory {directory.LogDir}", directory.ErrorCode),
             TotalBytes = directory.TotalBytes < 0 ? null : directory.TotalBytes,
             UsableBytes = directory.UsableBytes < 0 ? null : directory.UsableBytes,
+            DeletedBytes = directory.DeletedBytes < 0 ? null : directory.DeletedBytes,
             IsCordoned = directory.IsCordoned,
         };
     }

@@ -22,9 +22,11 @@ response DescribeLogDirs key 35 v1-5 flexible v2+
         IsFutureKey     bool
         BytesPerSecond  int64  v2+ tag10180 =-1  # only Sluice, and only if the request has IncludeTraffic
         TieredSize      int64  v2+ tag21325  # only Sluice, and only if the request has IncludeTiered; -1 if it is not known
+        WriteRate       int64  v2+ tag10321 =-1  # like BytesPerSecond, but only what producers write
     TotalBytes   int64         v4+ =-1
     UsableBytes  int64         v4+ =-1
     IsCordoned   bool          v5+
+    DeletedBytes  int64        v2+ tag10320 =-1  # only Sluice, and only if the request has IncludeStorage or IncludeTiered
   Usage  struct  v2+ tag10230  # only Sluice, and only if the request has IncludeStorage: counts since the broker's start
     CountedMs          int64  # 0 if the broker doesn't count
     ProduceBytes       []int64  # same rack, other rack, unknown rack; likewise the next two

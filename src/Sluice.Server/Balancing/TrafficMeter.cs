@@ -19,7 +19,7 @@ internal sealed class TrafficMeter(PublishedView view)
 
     private readonly Dictionary<Partition, History> _histories = []; // only of partitions that have had traffic
     private readonly long[] _durationsMs = [.. Enumerable.Repeat((long)SampleMs, Samples)];
-    private volatile Dictionary<Partition, long> _rates = []; // never changed once it is here
+    private volatile Dictionary<Partition, Rates> _rates = []; // never changed once it is here
     private Instant _sampledAt;
     private int _slot;
 
@@ -31,7 +31,7 @@ internal sealed class TrafficMeter(PublishedView view)
     });
 
     /// <summary>For any lane.</summary>
-    public long BytesPerSecondOf(Partition partition) => _rates.GetValueOrDefault(partition);
+    public long BytesPerSecondOf(Partition partition) => _rates.GetValueOrDefault(partition).Traffic;
 
     /// <summary>Adds the traffic to the replicas of a response that was made from this view. For any lane.</summary>
     public void Describe(DescribeLogDirsResponse response, BrokerView described)
@@ -40,24 +40,31 @@ internal sealed class TrafficMeter(PublishedView view)
         {
             HostedTopic? hosted = described.Topics.Find(topic.Name);
             foreach (DescribeLogDirsResponsePartition replica in topic.Partitions)
-                replica.BytesPerSecond = !replica.IsFutureKey && hosted?[replica.PartitionIndex] is { } found ? BytesPerSecondOf(found) : 0;
+            {
+                Partition? found = replica.IsFutureKey ? null : hosted?[replica.PartitionIndex];
+                (replica.BytesPerSecond, replica.WriteRate) = found is null ? default : _rates.GetValueOrDefault(found);
+            }
         }
     }
 
     private void Sample(Lane lane)
     {
+        long previousMs = _durationsMs[_slot];
         _slot = (_slot + 1) % Samples;
         _durationsMs[_slot] = lane.Now.MsSince(_sampledAt);
         _sampledAt = lane.Now;
         long windowMs = Math.Max(1, _durationsMs.Sum());
-        Dictionary<Partition, long> rates = [];
+        long writeWindowMs = Math.Max(1, previousMs + _durationsMs[_slot]);
+        Dictionary<Partition, Rates> rates = [];
         foreach (HostedTopic topic in view.Current.Topics.Topics)
         {
             for (int i = 0; i < topic.PartitionCount; i++)
             {
                 if (topic[i] is not { } partition) continue;
                 long bytes = CountRecentBytes(partition);
-                if (bytes > 0) rates[partition] = bytes * 1000 / windowMs;
+                if (bytes == 0) continue;
+                History history = _histories[partition];
+                rates[partition] = new Rates(bytes * 1000 / windowMs, (history.LastWrites + history.PreviousWrites) * 1000 / writeWindowMs);
             }
         }
         foreach (Partition partition in _histories.Keys)
@@ -74,13 +81,21 @@ internal sealed class TrafficMeter(PublishedView view)
         // Consumers that read from a follower stay there, whoever leads.
         bool hasLed = partition.Leader is not null || written > history.Written;
         history.Bytes[_slot] = hasLed ? written - history.Written + read - history.Read : 0;
+        (history.PreviousWrites, history.LastWrites) = (history.LastWrites, written - history.Written);
         (history.Written, history.Read) = (written, read);
         return history.Bytes.Sum();
     }
 
+    /// <summary>Bytes per second. Writes count for only two samples, so that a load that has ended is soon forgotten.</summary>
+    private readonly record struct Rates(long Traffic, long Writes);
+
     private sealed class History
     {
         public long[] Bytes { get; } = new long[Samples];
+
+        public long LastWrites { get; set; }
+
+        public long PreviousWrites { get; set; }
 
         public long Written { get; set; }
 

@@ -12,6 +12,8 @@ internal static class MachineMetrics
             static _ => [new Sample(1, NodeVersion.Text)]),
         Space("total", "The size of the directory's disk.", static space => space.TotalBytes),
         Space("usable", "The bytes that can still be written to the directory's disk.", static space => space.UsableBytes),
+        MetricDefinition.Gauge("sluice_disk_deleted_bytes", "The bytes of deleted topics that the directory keeps for a restore.",
+            ["logDirectory"], static reading => reading.Node.Spaces.Select(static one => new Sample(one.DeletedBytes, one.Path))),
         MetricDefinition.Gauge("sluice_disk_below_reserve", "1 while the directory's disk is so full that producers are refused.",
             ["logDirectory"], static reading => reading.Node.Spaces.Select(static one => new Sample(one.IsBelowReserve ? 1 : 0, one.Path))),
         MetricDefinition.Gauge("sluice_certificate_expiry_time_seconds",

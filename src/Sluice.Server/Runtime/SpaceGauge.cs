@@ -41,6 +41,9 @@ internal sealed class SpaceGauge : ILaneWork
 
     public bool IsBelowReserve => _directory.IsBelowReserve;
 
+    /// <summary>What the logs of deleted topics take.</summary>
+    public long DeletedBytes => _directory.Space.KeptBytes;
+
     /// <summary>Asks for a new measurement. Can be called from any thread.</summary>
     public void Refresh()
     {

@@ -128,6 +128,33 @@ tests:
         expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         exp_samples: [{ labels: '{alertname="SluiceDiskFullWithinADay", instance="hours"}', value: 1 }]
 
+  - name: The alarm for a disk advises a purge first, if deleted topics take space there
+    interval: 1m
+    input_series:
+      - { series: 'sluice_disk_usable_bytes{job="sluice", instance="a", logDirectory="/kept"}', values: 1800+0x6 }
+      - { series: 'sluice_disk_usable_bytes{job="sluice", instance="a", logDirectory="/live"}', values: 1800+0x6 }
+      - { series: 'sluice_disk_total_bytes{job="sluice", instance="a", logDirectory="/kept"}', values: 10000+0x6 }
+      - { series: 'sluice_disk_total_bytes{job="sluice", instance="a", logDirectory="/live"}', values: 10000+0x6 }
+      - { series: 'sluice_disk_deleted_bytes{job="sluice", instance="a", logDirectory="/kept"}', values: 6144+0x6 }
+      - { series: 'sluice_disk_deleted_bytes{job="sluice", instance="a", logDirectory="/live"}', values: 0+0x6 }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: SluiceDiskAlmostFull
+        exp_alerts:
+          - exp_labels: { job: sluice, instance: a, logDirectory: /kept, severity: warning }
+            exp_annotations:
+              summary: The disk of /kept on a is 82% full.
+              description: >-
+                Deleted topics that can still be restored take 6kiB of it. "sluice topic list --deleted" shows them, and
+                "sluice topic purge" frees their space. Do that first. Shorten the retention of large topics, or add space. Never delete
+                segment files by hand.
+              console: /brokers
+          - exp_labels: { job: sluice, instance: a, logDirectory: /live, severity: warning }
+            exp_annotations:
+              summary: The disk of /live on a is 82% full.
+              description: Shorten the retention of large topics, or add space. Never delete segment files by hand.
+              console: /brokers
+
   - name: A disk that is full for a moment is no alarm, but one that stays so is
     interval: 1m
     input_series:

@@ -14,6 +14,9 @@ public sealed record LogDirectoryDescription(string Path, IReadOnlyList<ReplicaD
     /// <summary>The free space of the disk, or null if the broker doesn't tell it.</summary>
     public long? UsableBytes { get; init; }
 
+    /// <summary>What deleted topics take while they can be restored, or null if the broker doesn't tell it. A purge frees it.</summary>
+    public long? DeletedBytes { get; init; }
+
     /// <summary>True if the broker puts no new partitions into it.</summary>
     public bool IsCordoned { get; init; }
 }

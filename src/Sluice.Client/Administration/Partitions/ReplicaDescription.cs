@@ -18,4 +18,7 @@ public sealed record ReplicaDescription(TopicPartition Partition, long SizeBytes
     /// is the partition's traffic. It is null if the broker doesn't tell it, like Apache Kafka.
     /// </summary>
     public long? LeaderBytesPerSecond { get; init; }
+
+    /// <summary>What producers wrote to this replica, as a mean over the last 20 seconds. Null if the broker doesn't tell it.</summary>
+    public long? WrittenBytesPerSecond { get; init; }
 }

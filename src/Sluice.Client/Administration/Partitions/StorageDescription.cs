@@ -12,6 +12,9 @@ public sealed record StorageDescription
     /// <summary>The replicas that are damaged now.</summary>
     public IReadOnlyList<DamageDescription> Damage { get; init; } = [];
 
+    /// <summary>The log directories with their space, but without their replicas.</summary>
+    public IReadOnlyList<LogDirectoryDescription> Directories { get; init; } = [];
+
     /// <summary>The log directories that have less free space than their reserve, so that producers are refused.</summary>
     public IReadOnlyList<string> FullDirectories { get; init; } = [];
 

@@ -29,7 +29,12 @@ internal sealed class DescribeLogDirsHandler(
         NamedPartitions? wanted = request.Topics is null ? null : new();
         foreach (DescribeLogDirsRequestTopic topic in request.Topics ?? []) wanted!.Of(topic.Topic).UnionWith(topic.Partitions);
         var response = new DescribeLogDirsResponse();
-        foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted, request.IncludeTiered));
+        foreach (LogDirectory directory in directories)
+        {
+            DescribeLogDirsResponseResult result = Describe(directory, view, wanted, request.IncludeTiered);
+            if (request.IncludeStorage || request.IncludeTiered) result.DeletedBytes = spaces[directory].DeletedBytes;
+            response.Results.Add(result);
+        }
         if (request.IncludeTraffic) traffic.Describe(response, view);
         if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (repairs.Describe(view), NodeVersion.Text);
         if (request.IncludeStorage) letters.Describe(response);
