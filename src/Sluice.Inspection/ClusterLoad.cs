@@ -97,7 +97,7 @@ public record ClusterLoad(PlannedBroker[] Brokers, PlannedPartition[] Partitions
     private static PlannedBroker ToPlanned(BrokerDescription broker, IEnumerable<LogDirectoryDescription> directories)
     {
         LogDirectoryDescription[] online = [.. directories.Where(static directory => directory.Error is null)];
-        var disk = online.Aggregate(default(PlannedDisk), static (sum, one) => sum.Plus(one.TotalBytes ?? 0, one.UsableBytes ?? -1));
+        var disk = online.Aggregate(default(PlannedDisk), CopyReader.AddDisk);
         PlannedBrokerRole role = broker.IsFenced ? PlannedBrokerRole.Fenced : PlannedBrokerRole.Active;
         if (online.Length > 0 && online.All(static directory => directory.IsCordoned)) role = PlannedBrokerRole.Cordoned;
         return new PlannedBroker(broker.Id, broker.Rack, role, disk)

@@ -21,13 +21,17 @@ internal sealed class CopyReader(IAdminClient admin)
         [
             .. from directory in all
                where directory.Error is null
-               let disk = default(PlannedDisk).Plus(directory.TotalBytes ?? 0, directory.UsableBytes ?? -1)
+               let disk = AddDisk(default, directory)
                select new PlannedDirectory(directory.Path, disk, SizesIn(directory, isFuture: false), directory.IsCordoned || isAnyOffline)
                {
                    Futures = SizesIn(directory, isFuture: true),
                },
         ];
     }
+
+    /// <summary>Deleted topics count as free space, as for the controller, because a broker gives them up when it needs room.</summary>
+    public static PlannedDisk AddDisk(PlannedDisk sum, LogDirectoryDescription directory) =>
+        sum.Plus(directory.TotalBytes ?? 0, directory.UsableBytes + (directory.DeletedBytes ?? 0) ?? -1);
 
     /// <summary>Looks at moves that have started.</summary>
     /// <returns>

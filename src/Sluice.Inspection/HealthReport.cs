@@ -17,6 +17,9 @@ public sealed record HealthReport(IReadOnlyList<(string Kind, string Text)> Prob
     /// <summary>The problems and the warnings.</summary>
     internal IReadOnlyList<HealthFinding> Findings { get; private init; } = [];
 
+    /// <inheritdoc cref="HealthSnapshot.DeletedBytes"/>
+    internal long? DeletedBytes { get; init; }
+
     internal IReadOnlyList<AilingPartition> Ailing { get; init; } = [];
 
     public static HealthReport OfUnreachable(string reason) => Of(

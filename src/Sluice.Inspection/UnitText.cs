@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Sluice.Inspection;
 
-/// <summary>Reads durations and sizes with units, for the flags of commands, and for settings in commands and in the console.</summary>
+/// <summary>Reads durations and sizes with units, and writes sizes and times, in the same way for commands and the console.</summary>
 internal static class UnitText
 {
     public const string DurationAdvice = "write a number with ms, s, m, h, d or w, such as 30s or 7d.";
@@ -16,6 +16,19 @@ internal static class UnitText
         ("", 1), ("B", 1), ("kB", 1e3), ("MB", 1e6), ("GB", 1e9), ("TB", 1e12), ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30),
         ("TiB", 1L << 40), ("K", 1L << 10), ("M", 1L << 20), ("G", 1L << 30), ("T", 1L << 40),
     ];
+
+    /// <summary>Returns a text such as "512 B", "1.2 GiB" or "201 MiB".</summary>
+    public static string FormatSize(double bytes)
+    {
+        ReadOnlySpan<string> units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+        int unit = 0;
+        for (; bytes >= 1023.5 && unit < units.Length - 1; unit++) bytes /= 1024;
+        return $"{bytes.ToString(unit > 0 && bytes < 99.95 ? "0.0" : "0", CultureInfo.InvariantCulture)} {units[unit]}";
+    }
+
+    /// <summary>Returns the local time with its offset.</summary>
+    public static string FormatTime(DateTimeOffset time) =>
+        time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
 
     public static bool IsDuration(string setting) => setting.EndsWith(".ms", StringComparison.Ordinal);
 

@@ -15,4 +15,10 @@ internal enum HealthArea
 
     /// <summary>Whether the cluster would survive the loss of a node or a rack.</summary>
     Redundancy,
+
+    /// <summary>Replicas that are being moved to other brokers.</summary>
+    Moves,
+
+    /// <summary>Topics that were deleted, and are kept for a restore.</summary>
+    DeletedTopics,
 }

@@ -29,6 +29,8 @@ internal static class HealthJudge
             .. JudgeFencing(nodes),
             .. JudgePartitions(partitions, nodes),
             .. snapshot.Storage.Problems.Select(ToFinding),
+            .. snapshot.Throttles.Judge(snapshot),
+            .. DeletedTopicFindings.Judge(snapshot),
             .. OldClients.Judge(snapshot.Descriptions),
             .. new SingleFailures(snapshot).Judge(),
         ];
@@ -37,6 +39,7 @@ internal static class HealthJudge
             BrokersUp = snapshot.Cluster.Brokers.Count - nodes.Fenced.Length,
             Partitions = partitions?.Count,
             Controller = snapshot.Quorum?.LeaderId,
+            DeletedBytes = snapshot.DeletedBytes,
             Ailing = partitions?.Ailing ?? [],
         };
     }

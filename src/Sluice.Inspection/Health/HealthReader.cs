@@ -75,6 +75,9 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
                 reports.SelectMany(static report => report.View.ControllerRacks).DistinctBy(static one => one.Key).ToDictionary(),
             Storage = StorageHealth.Judge([.. from report in reports orderby report.Broker.Id select report.Storage]),
             Descriptions = [.. from report in reports where report.Storage.IsSuccess select report.Storage.Value!],
+            Directories = reports
+                .SelectMany(static report => report.Storage.Value?.Directories ?? [], static (report, one) => (report.Broker.Id, one))
+                .ToLookup(static pair => pair.Id, static pair => pair.one),
             Quorum = quorum?.Quorum,
             QuorumTimes = quorum?.Times ?? default,
             QuorumRefusal = _unread.GetValueOrDefault(QuorumPart) is { IsRetriable: false } refusal ? refusal : null,
@@ -85,7 +88,8 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
         BrokerDescription[] unasked = [.. snapshot.Cluster.Brokers.ExceptBy(cluster.Brokers.Select(IdOf), IdOf)];
         if (unasked.Length > 0) return await ReadAsync(snapshot.Cluster with { Brokers = [.. cluster.Brokers, .. unasked] }, stop);
         Task<Dictionary<string, int>> minimums = ReadMinimumsAsync(snapshot, witnesses, stop);
-        return await LookCloserAsync(snapshot, witnesses, quorum?.Messenger, stop) with { Minimums = await minimums };
+        snapshot = await LookCloserAsync(snapshot, witnesses, quorum?.Messenger, stop) with { Minimums = await minimums };
+        return await AddHintsAsync(snapshot, quorum?.Messenger, stop);
     }
 
     private static int IdOf(BrokerDescription broker) => broker.Id;
@@ -155,6 +159,20 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
             Moves = moves ?? [],
             Topics = [.. snapshot.Topics!.Select(topic => KeepRecovered(topic, newer.GetValueOrDefault(topic.Name)))],
         };
+    }
+
+    /// <summary>Reads what can only lead to warnings, and so comes last. Most clusters have neither moves nor deleted topics.</summary>
+    private async Task<HealthSnapshot> AddHintsAsync(HealthSnapshot snapshot, IAdminClient? messenger, CancellationToken stop)
+    {
+        if (messenger is null) return snapshot;
+        bool mayKeepTopics = snapshot.Directories.SelectMany(static all => all).Any(static directory => directory.DeletedBytes != 0);
+        Task<DeletedTopicList?> listing = mayKeepTopics
+            ? AskAnyAsync("the deleted topics", [messenger], static (via, token) => via.ListDeletedTopicsAsync(token), stop)
+            : Task.FromResult<DeletedTopicList?>(null);
+        ThrottledMoves? throttles = snapshot.Moves.Count == 0
+            ? null
+            : await AskAnyAsync("the throttles", [admin], (any, token) => ThrottledMoves.ReadAsync(any, snapshot, token), stop);
+        return snapshot with { Deleted = (await listing)?.Topics ?? [], Throttles = throttles ?? ThrottledMoves.Unknown };
     }
 
     private static TopicDescription KeepRecovered(TopicDescription older, TopicDescription? newer)

@@ -27,6 +27,25 @@ internal sealed record HealthSnapshot(ClusterDescription Cluster)
 
     public IReadOnlyList<PartitionReassignment> Moves { get; init; } = [];
 
+    public ThrottledMoves Throttles { get; init; } = ThrottledMoves.Unknown;
+
+    /// <summary>The log directories of the brokers that have described their storage.</summary>
+    public ILookup<int, LogDirectoryDescription> Directories { get; init; } =
+        Array.Empty<LogDirectoryDescription>().ToLookup(static _ => 0);
+
+    /// <summary>The deleted topics that are kept, the latest first. They are read only if they may take space.</summary>
+    public IReadOnlyList<DeletedTopic> Deleted { get; init; } = [];
+
+    /// <summary>What all replicas of deleted topics take, or null if no broker tells it.</summary>
+    public long? DeletedBytes
+    {
+        get
+        {
+            long[] known = [.. Directories.SelectMany(static all => all).Select(static one => one.DeletedBytes).OfType<long>()];
+            return known.Length == 0 ? null : (long)known.Sum(static bytes => (double)bytes);
+        }
+    }
+
     /// <summary>Null if no controller has responded, or the cluster has refused to tell.</summary>
     public MetadataQuorum? Quorum { get; init; }
 

@@ -14,6 +14,8 @@ internal static class GroupsApi
         routes.Get("group/rebalances", GroupsJson.Default.RebalancesPage, RebalancesPage.ReadAsync);
         routes.Get("group/reset", GroupsJson.Default.ResetPlan, OffsetReset.PlanAsync);
         routes.Change("POST", "group/reset", OffsetReset.ApplyAsync);
+        routes.Get("group/undo", GroupsJson.Default.UndoPreview, UndoApi.PreviewAsync);
+        routes.Change("POST", "group/undo", UndoApi.ApplyAsync);
         routes.Change("DELETE", "group", DeleteAsync);
     }
 

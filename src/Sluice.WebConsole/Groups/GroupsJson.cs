@@ -14,4 +14,5 @@ namespace Sluice.WebConsole.Groups;
 [JsonSerializable(typeof(LagHistory))]
 [JsonSerializable(typeof(RebalancesPage))]
 [JsonSerializable(typeof(ResetPlan))]
+[JsonSerializable(typeof(UndoPreview))]
 internal sealed partial class GroupsJson : JsonSerializerContext;

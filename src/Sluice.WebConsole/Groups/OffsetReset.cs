@@ -66,6 +66,12 @@ internal static class OffsetReset
         IReadOnlyList<AdminResult<TopicPartition>> results = isShared
             ? await call.Admin.AlterShareGroupOffsetsAsync(name, offsets, call.Cancellation)
             : await call.Admin.AlterGroupOffsetsAsync(name, offsets, call.Cancellation);
+        await FinishAsync(call, results);
+    }
+
+    /// <summary>Lets the lists show the new offsets, and throws if some were not set.</summary>
+    public static async Task FinishAsync(Call call, IReadOnlyList<AdminResult<TopicPartition>> results)
+    {
         await call.Watch.ShowAsync(static _ => true, call.Cancellation);
         if (results.Select(static one => one.Error).OfType<Error>().ToArray() is not [var first, ..] errors) return;
         throw new ProblemException(
@@ -115,6 +121,6 @@ internal static class OffsetReset
 
     private static TopicPartition GetPartition(ResetPlan.Move move) => new(move.Topic, move.Partition);
 
-    private static string? FindObstacle(GroupDescription group) =>
+    public static string? FindObstacle(GroupDescription group) =>
         group.Members.Count == 0 ? null : $"The group \"{group.Id}\" has members. Stop its consumers before you reset its offsets.";
 }

@@ -48,6 +48,40 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
     }
 
     [Fact]
+    public void After_a_deletion_the_undo_restores_the_last_position_and_is_offered()
+    {
+        CreateTopic();
+        Run("group reset NAME -t NAME --to 1 --yes");
+        Run("group reset NAME --to start --yes");
+        Run("consume NAME -g NAME -n 2");
+
+        Assert.DoesNotContain("cannot be undone", Run("group delete NAME", ExitCode.Usage).Error, StringComparison.Ordinal);
+        Run("group delete NAME --yes");
+        Assert.Contains($"group reset {_name} --undo", Run("group describe NAME", ExitCode.NotFound).Error, StringComparison.Ordinal);
+
+        Assert.DoesNotContain("warning", Run("group reset NAME --undo --yes").Error, StringComparison.Ordinal);
+        Assert.Equal(2, ReadOffset());
+    }
+
+    [Fact]
+    public void A_group_that_was_deleted_after_its_topic_comes_back_after_the_topic()
+    {
+        CreateTopic();
+        Run("group reset NAME -t NAME --to 2 --yes");
+        Run("group reset NAME -t NAME --to 1 --yes");
+        Run("topic delete NAME --yes");
+        string advice = Run("consume NAME", ExitCode.NotFound).Error;
+        Assert.Matches($"(?s)User:ANONYMOUS deleted .*'sluice topic restore {_name}'", advice);
+        Assert.DoesNotContain("topic create", advice, StringComparison.Ordinal);
+
+        Run("group delete NAME --yes");
+        Assert.Contains("topic restore", Run("group reset NAME --undo --yes", ExitCode.NotFound).Error, StringComparison.Ordinal);
+        Run("topic restore NAME");
+        Run("group reset NAME --undo --yes");
+        Assert.Equal(1, ReadOffset());
+    }
+
+    [Fact]
     public void An_undo_names_the_client_and_warns_if_the_group_has_gone_on()
     {
         CreateTopic();

@@ -108,6 +108,58 @@ public sealed class HealthJudgeTests
         Assert.Equal((Severity.Problem, "The quorum can't be described. It broke."), (finding.Severity, finding.Cause));
     }
 
+    [Theory]
+    [InlineData("follower", 3, "0:3", 20_000, true)]
+    [InlineData("leader", 1, "0:1,0:2", 20_000, true)]
+    [InlineData("follower", 3, "*", 20_000, true)]
+    [InlineData("follower", 3, "0:3", 60_000, false)]
+    [InlineData("follower", 3, "1:3", 20_000, false)]
+    [InlineData("follower", 2, "*", 20_000, false)]
+    public void A_move_cannot_finish_if_a_throttle_that_holds_for_it_is_below_the_writes(
+        string side, int broker, string replicas, long limit, bool isStuck)
+    {
+        Dictionary<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>> settings = new()
+        {
+            [ConfigTarget.Topic("a")] = Setting($"{side}.replication.throttled.replicas", replicas),
+            [ConfigTarget.Broker(broker)] = Setting($"{side}.replication.throttled.rate", $"{limit}"),
+        };
+        HealthReport report = HealthJudge.Judge(Snapshot(WithoutThree) with
+        {
+            Moves = [new(new("a", 0), [1, 2, 3], [3], [2])],
+            Throttles = new(new Dictionary<TopicPartition, long> { [new("a", 0)] = 50_000 }, settings),
+        });
+
+        Assert.True(report.IsHealthy);
+        Assert.Equal(isStuck, report.Findings.Any(static finding => finding.Kind == "move-cannot-finish"));
+    }
+
+    [Theory]
+    [InlineData(18, 60, true)]
+    [InlineData(18, 0, false)]
+    [InlineData(30, 60, false)]
+    public void Deleted_topics_are_blamed_if_they_take_space_on_a_disk_above_the_alarms_limit(long free, long deleted, bool isBlamed)
+    {
+        LogDirectoryDescription[] disks = [new("/data", []) { TotalBytes = 100, UsableBytes = free, DeletedBytes = deleted }];
+        HealthReport report = HealthJudge.Judge(Snapshot() with { Directories = disks.ToLookup(static _ => 2) });
+
+        Assert.Equal(deleted, report.DeletedBytes);
+        Assert.Equal(isBlamed, report.Findings.Any(static one => one.Remedy.Contains("sluice topic purge", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("a", 100, true)]
+    [InlineData("a", 0, false)]
+    [InlineData("b", 100, false)]
+    public void A_new_topic_with_the_name_of_deleted_records_is_a_warning(string name, long bytes, bool isFound)
+    {
+        HealthReport report = HealthJudge.Judge(Snapshot() with { Deleted = [new(name, new Uuid(1, 2)) { SizeBytes = bytes }] });
+
+        Assert.True(report.IsHealthy);
+        Assert.Equal(isFound, report.Findings.Any(static finding => finding.Kind == "topic-recreated"));
+    }
+
+    private static Dictionary<string, ConfigValue> Setting(string name, string value) => new() { [name] = new(value, ConfigOrigin.Topic) };
+
     private static HealthFinding Find(string kind, HealthSnapshot snapshot) =>
         Assert.Single(HealthJudge.Judge(snapshot).Findings, finding => finding.Kind == kind);
 

@@ -28,16 +28,23 @@ internal sealed class BalanceCommand : FriendlyCommand
         Description = "Cancels all moves that are under way, and removes throttles.",
     };
 
+    private readonly Option<bool> _evenDisks = new("--even-disks")
+    {
+        Description = "Also evens out the disks of each broker that has several. Otherwise only disks above 80 % are relieved.",
+    };
+
     public BalanceCommand()
         : base("balance", Summary, SharedFlags.Cluster | SharedFlags.DryRun | SharedFlags.Yes)
     {
         Add(_remove);
         Add(_throttle);
         Add(_cancel);
+        Add(_evenDisks);
         Examples =
         [
             new("See what would move after brokers were added", "sluice cluster balance --dry-run"),
             new("Empty broker 4 without using up the network", "sluice cluster balance --remove 4 --throttle 50MB"),
+            new("Fill a disk that was added to a broker", "sluice cluster balance --even-disks"),
         ];
     }
 
@@ -46,8 +53,8 @@ internal sealed class BalanceCommand : FriendlyCommand
         long? rate = run.Get(_throttle) is { } text ? InputText.ParseSize(_throttle.Name, text) : null;
         int[] leaving = InputText.ParseNumbers(_remove.Name, run.Get(_remove));
         if (rate == 0) throw CommandFailedException.Usage("--throttle 0: nothing would ever move. Write a rate such as 50MB.");
-        if (run.Get(_cancel) && (rate is not null || leaving.Length > 0))
-            throw CommandFailedException.Usage("--cancel cancels all moves, so it can't be used with --remove or --throttle.");
+        if (run.Get(_cancel) && (rate is not null || leaving.Length > 0 || run.Get(_evenDisks)))
+            throw CommandFailedException.Usage("--cancel cancels all moves. Leave out --remove, --throttle and --even-disks.");
         ChosenCluster chosen = run.ChooseCluster();
         await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(run.Terminal);
         using var progress = new ProgressBar(run.Terminal, HumanText.FormatSize);
@@ -58,14 +65,8 @@ internal sealed class BalanceCommand : FriendlyCommand
         });
         ClusterState state = await ClusterState.ReadAsync(cluster, leaving);
         if (run.Get(_cancel)) return await CancelAsync(cluster, state, run);
-        BalancePlan plan = state.Plan();
+        BalancePlan plan = await ShowPlanAsync(run, client.Admin, state, leaving);
         ReplicaMove[] moves = plan.Moves;
-        if (moves.Length == 0)
-        {
-            // The report would say that these brokers can be stopped.
-            foreach (int id in leaving) await HiddenTopics.EnsureNoneAsync(client.Admin, id, CancellationToken.None);
-        }
-        BalanceReport.Write(run.Terminal.Out, state, plan, isDetailed: run.IsDryRun);
         if (run.IsDryRun) return ExitCode.Ok;
         int changed = moves.Select(static move => move.Partition).Union(plan.DirectoryMoves.Select(static move => move.Partition)).Count();
         if (changed > 0) run.Confirm($"This changes the replicas of {HumanText.FormatCount(changed, "partition")}.");
@@ -87,7 +88,7 @@ internal sealed class BalanceCommand : FriendlyCommand
             await EnsureEmptyAsync(cluster, leaving, stop);
         }
         progress.Clear();
-        if (moves.Length + state.UnderWay.Length + betweenDisks.Length > 0) run.Terminal.Out.WriteLine("Done.");
+        if (moves.Length + state.UnderWay.Length + betweenDisks.Length > 0) await FinishAsync(run, client.Admin, leaving);
         return ExitCode.Ok;
 
         async Task MoveAsync(ReplicaMove[] underWay, ReplicaMove[] planned)
@@ -95,6 +96,55 @@ internal sealed class BalanceCommand : FriendlyCommand
             var superseded = await new ClusterBalancer(cluster, progress, run, stop).RunAsync(underWay, planned, rate);
             if (superseded.Count == 0) return;
             throw new CommandFailedException($"{BalanceReport.DescribeSuperseded(superseded)}\nRun the same command again for a new plan.");
+        }
+    }
+
+    private async Task<BalancePlan> ShowPlanAsync(CommandRun run, IAdminClient admin, ClusterState state, int[] leaving)
+    {
+        BalancePlan plan = state.Plan();
+        DirectoryMove[] levelling = DirectoryLevelling.Plan(state.Brokers, plan, state.UnderWay);
+        if (run.Get(_evenDisks)) plan = plan with { DirectoryMoves = [.. plan.DirectoryMoves, .. levelling] };
+        if (plan.Moves.Length == 0)
+        {
+            // The report would say that these brokers can be stopped.
+            foreach (int id in leaving) await HiddenTopics.EnsureNoneAsync(admin, id, CancellationToken.None);
+        }
+        string[] votes = await DescribeVotesAsync(admin, leaving);
+        BalanceReport.Write(run.Terminal.Out, state with { HasLeavingVoter = votes.Length > 0 }, plan, isDetailed: run.IsDryRun);
+        if (!run.Get(_evenDisks) && levelling.Length > 0)
+        {
+            string brokers = Sentences.List([.. levelling.Select(static move => move.Broker).Distinct()]);
+            run.Say($"Brokers whose disks are unevenly filled: {brokers}. --even-disks evens them out.");
+        }
+        Array.ForEach(votes, run.Warn);
+        return plan;
+    }
+
+    /// <summary>The moves may have taken hours, and the controller may have given the votes to other nodes meanwhile.</summary>
+    private static async Task FinishAsync(CommandRun run, IAdminClient admin, int[] leaving)
+    {
+        run.Terminal.Out.WriteLine("Done.");
+        Array.ForEach(await DescribeVotesAsync(admin, leaving), run.Warn);
+    }
+
+    /// <summary>An empty broker still votes. Whoever stops it for good weakens the quorum, or ends it.</summary>
+    private static async Task<string[]> DescribeVotesAsync(IAdminClient admin, int[] leaving)
+    {
+        if (leaving.Length == 0) return [];
+        try
+        {
+            VoterOutlook outlook = await RollCall.ReadVotersAsync(admin, CancellationToken.None);
+            return
+            [
+                .. from id in leaving.Distinct()
+                   let consequence = outlook.DescribeStop(id)
+                   where consequence is not null
+                   select $"{consequence}\nThis command leaves it in the quorum. 'sluice cluster remove {id}' takes it out.",
+            ];
+        }
+        catch (KafkaException e) when (e.Error is { IsAuthorizationFailure: true } or { Code: ErrorCode.UnsupportedVersion })
+        {
+            return []; // The cluster has ZooKeeper, or doesn't show its quorum to this user.
         }
     }
 

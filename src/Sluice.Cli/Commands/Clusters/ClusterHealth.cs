@@ -54,13 +54,18 @@ internal sealed class ClusterHealth : FriendlyCommand
     private static Table ToTable(HealthReport report, CommandRun run)
     {
         Func<IEnumerable<HealthFinding>, Table> list = run.Format == OutputFormat.Table ? ListForPeople : ListForPrograms;
+        bool showsDeleted = report.DeletedBytes > 0 || run.Format is OutputFormat.Json or OutputFormat.Jsonl;
+        (string, Cell)[] deleted = showsDeleted ? [("deletedBytes", Cell.Size(report.DeletedBytes))] : [];
         return Table.OfDetails(
+        [
             ("healthy", (Cell)report.IsHealthy with { Tint = report.IsHealthy ? Tint.Green : Tint.Red }),
             ("activeController", report.Controller),
             ("brokersUp", report.BrokersUp),
             ("partitions", Cell.Count(report.Partitions)),
             ("problems", list(report.Findings.Where(static finding => finding.Severity > Severity.Warning))),
-            ("warnings", list(report.Findings.Where(static finding => finding.Severity == Severity.Warning))));
+            ("warnings", list(report.Findings.Where(static finding => finding.Severity == Severity.Warning))),
+            .. deleted,
+        ]);
     }
 
     private static Table ListForPrograms(IEnumerable<HealthFinding> findings)

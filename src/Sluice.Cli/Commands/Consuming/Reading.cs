@@ -40,7 +40,7 @@ internal sealed class Reading(
         using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());
         using IDisposable waiting = run.Terminal.Waits.For(DescribeWait, progress: () => printer.ReadCount);
         Task watching = WatchAsync(end);
-        Task guarding = plan.Ends is null ? Task.CompletedTask : topics.RunAsync(end);
+        Task guarding = plan.Ends is null ? topics.WarnAsync(run.Warn, end.Token) : topics.RunAsync(end);
         Task checking = CheckStallsAsync(end);
         string? failure;
         try

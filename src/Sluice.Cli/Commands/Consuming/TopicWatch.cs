@@ -28,7 +28,30 @@ internal sealed class TopicWatch(IAdminClient admin, TopicDescription[] topics)
     public async Task CheckAsync(CancellationToken stop)
     {
         TopicDescription[] now = await admin.FindTopicsAsync(topics.Select(static topic => topic.Name)).WaitAsync(stop);
-        if (now.ExceptBy(topics.Select(static topic => topic.Id), static topic => topic.Id).FirstOrDefault() is { } other)
-            throw CommandFailedException.NotFound($"The topic \"{other.Name}\" was deleted and created again while it was read.");
+        if (now.ExceptBy(topics.Select(static topic => topic.Id), static topic => topic.Id).FirstOrDefault() is not { } other) return;
+        string advice = await UndoHints.DescribeDeletedTopicAsync(admin, other.Name) is { } deletion ? $"\n{deletion}" : "";
+        throw CommandFailedException.NotFound($"The topic \"{other.Name}\" was deleted and created again while it was read.{advice}");
+    }
+
+    /// <summary>For a reading without an end, which goes on when its topic is back. It says once why no records come.</summary>
+    public async Task WarnAsync(Action<string> warn, CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(Pause, stop);
+            try
+            {
+                await CheckAsync(stop);
+            }
+            catch (CommandFailedException gone)
+            {
+                warn(gone.Message);
+                return;
+            }
+            catch (KafkaException)
+            {
+                // The consumer reports a cluster that it can't reach.
+            }
+        }
     }
 }

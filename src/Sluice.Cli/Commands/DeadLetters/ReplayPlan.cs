@@ -63,7 +63,7 @@ internal sealed class ReplayPlan(DeadLetterTopic source, string? to)
         if (!_targets.TryGetValue(name, out var target))
         {
             AdminResult<string, TopicDescription> found = (await admin.DescribeTopicsAsync([name]))[0];
-            if (found.Error is { } error) return error.Reason;
+            if (found.Error is { } error) return await UndoHints.DescribeDeletedTopicAsync(admin, name) ?? error.Reason;
             target.Topic = found.EnsureSuccess();
         }
         _targets[name] = (target.Topic, target.Count + 1);

@@ -43,6 +43,8 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             ShowAsync(health, static found => [.. ClusterFindings.ShowQuorum(found.Report, found.Snapshot), .. found.JudgeClock()]),
             ShowAsync(health, static found => ClusterFindings.ShowPartitions(found.Report)),
             ShowAsync(health, static found => ClusterFindings.ShowRedundancy(found.Report, found.Snapshot)),
+            ShowAsync(health, static found => ClusterFindings.ShowMoves(found.Report, found.Snapshot)),
+            ShowAsync(health, static found => ClusterFindings.ShowDeleted(found.Report, found.Snapshot)),
             .. unfenced.Zip(probes, CheckDisksAsync),
             .. unfenced.Select(broker => CheckThreadsAsync(broker, health)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Storage)),

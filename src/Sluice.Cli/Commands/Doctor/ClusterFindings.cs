@@ -15,6 +15,9 @@ internal static class ClusterFindings
     public const string NotChecked = "This was not checked. Ask for the right to describe the cluster.";
 
     private const string RedundancyCheck = "redundancy";
+    private const string MovesCheck = "moves";
+    private const string DeletedCheck = "deleted";
+    private const int MostNamed = 3;
     private const long FullBytes = 100L << 20;
     private const double LeastFreeShare = 0.1;
 
@@ -54,6 +57,24 @@ internal static class ClusterFindings
         return report.IsHealthy && new SingleFailures(snapshot).DescribeSurvival() is { } text ? [Finding.Ok(RedundancyCheck, text)] : [];
     }
 
+    public static Finding[] ShowMoves(HealthReport report, HealthSnapshot snapshot)
+    {
+        if (Show(report, HealthArea.Moves) is [_, ..] findings) return findings;
+        TopicPartition[] moving = [.. snapshot.Moves.Select(static move => move.Partition).Order()];
+        return moving is [] ? [] : [Finding.Ok(MovesCheck, $"Partitions that are being moved: {Sentences.List(moving, MostNamed)}.")];
+    }
+
+    /// <summary>Whoever misses a topic asks the doctor, so deleted topics are named although they are no fault.</summary>
+    public static Finding[] ShowDeleted(HealthReport report, HealthSnapshot snapshot)
+    {
+        Finding[] findings = Show(report, HealthArea.DeletedTopics);
+        if (snapshot.Deleted.Count == 0) return findings;
+        string names = Sentences.List([.. snapshot.Deleted.Select(static topic => $"{topic.Name} (by {topic.DeletedBy})")], MostNamed);
+        string size = report.DeletedBytes is { } bytes ? $", in {HumanText.FormatSize(bytes)}" : "";
+        string ways = "'sluice topic restore NAME' brings one back, and 'sluice topic purge NAME' frees its space.";
+        return [Finding.Ok(DeletedCheck, $"Deleted topics that are kept{size}: {names}. {ways}"), .. findings];
+    }
+
     /// <summary>Compares the clock of the active controller with that of this machine. Returns null if it doesn't tell its time.</summary>
     /// <param name="quorum">The response.</param>
     /// <param name="asked">When the request was sent.</param>
@@ -76,9 +97,12 @@ internal static class ClusterFindings
             return Finding.Problem(DiskCheck, $"{name} is offline.", "The broker's log says why. Repair the disk, and restart the broker.");
         if (directory is not { UsableBytes: { } free, TotalBytes: { } total }) return Finding.Ok(DiskCheck, $"{name} is online.");
         string message = $"{name} has {HumanText.FormatSize(free)} of {HumanText.FormatSize(total)} free.";
-        const string Remedy = "Add space, or lower retention.ms or retention.bytes of big topics. A full disk refuses producers.";
-        return free < FullBytes ? Finding.Problem(DiskCheck, message, Remedy)
-            : free < total * LeastFreeShare ? Finding.Warning(DiskCheck, message, Remedy)
+        string remedy = "Add space, or lower retention.ms or retention.bytes of big topics. A full disk refuses producers.";
+        if (directory.DeletedBytes is > 0 and long deleted) message += $" Deleted topics take {HumanText.FormatSize(deleted)}.";
+        if (DeletedTopicFindings.IsWorthPurging(directory))
+            remedy = $"{DeletedTopicFindings.PurgeAdvice} Only if that is not enough, add space or lower the retention of big topics.";
+        return free < FullBytes ? Finding.Problem(DiskCheck, message, remedy)
+            : free < total * LeastFreeShare ? Finding.Warning(DiskCheck, message, remedy)
             : Finding.Ok(DiskCheck, message);
     }
 
@@ -90,6 +114,8 @@ internal static class ClusterFindings
         HealthArea.Partitions => PartitionsCheck,
         HealthArea.Clients => "clients",
         HealthArea.Redundancy => RedundancyCheck,
+        HealthArea.Moves => MovesCheck,
+        HealthArea.DeletedTopics => DeletedCheck,
         _ => StorageCheck,
     };
 }

@@ -48,7 +48,8 @@ internal static class Failures
 
     private static string Advise(ErrorCode code) => code switch
     {
-        ErrorCode.UnknownTopicOrPartition => "\n'sluice topic list' shows the topics, and 'sluice topic create NAME' makes one.",
+        ErrorCode.UnknownTopicOrPartition =>
+            "\n'sluice topic list' shows the topics. With --deleted, it shows those that 'sluice topic restore' can bring back.",
         ErrorCode.GroupIdNotFound => "\n'sluice group list' shows the groups.",
         ErrorCode.TopicAlreadyExists => "\nChoose another name, or add --if-not-exists.",
         ErrorCode.InvalidReplicationFactor => "\nEach replica needs a broker of its own. 'sluice cluster brokers' lists them.",

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
+using Sluice.Inspection.Undoing;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -33,9 +35,15 @@ internal sealed class GroupDelete : FriendlyCommand
         foreach (string obstacle in groups.Select(GroupCommands.FindObstacle).OfType<string>()) run.RefuseUnlessDryRun(obstacle);
         string loss = string.Join(", and ", names.Select(static name => $"the group \"{name}\" with its offsets"));
         if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
-        run.Confirm($"This deletes {loss}. It cannot be undone.");
+        bool?[] recorded = await Task.WhenAll(groups.Select(group => OffsetUndo.IsRecordedAsync(run.WithoutWaiting(client.Admin), group)));
+        bool? areRecorded = recorded.Contains(false) ? false : recorded.Contains(null) ? null : true;
+        run.Confirm($"This deletes {loss}. {UndoHints.PromiseGroupUndo(areRecorded)}");
         IReadOnlyList<AdminResult<string>> results = await client.Admin.DeleteGroupsAsync(names);
-        foreach (var deleted in results.Where(static one => one.Error is null)) run.Say($"Deleted the group \"{deleted.Item}\".");
+        foreach (var deleted in results.Where(static one => one.Error is null))
+        {
+            run.Say($"Deleted the group \"{deleted.Item}\".");
+            if (areRecorded == true) run.Say($"To get its offsets back: {UndoHints.NameGroupUndo(deleted.Item)}");
+        }
         return run.Report(results);
     }
 }

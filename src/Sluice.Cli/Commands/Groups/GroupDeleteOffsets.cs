@@ -3,6 +3,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection.Undoing;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -48,7 +49,7 @@ internal sealed class GroupDeleteOffsets : FriendlyCommand
         run.Print(table);
 
         if (run.IsDryRun) return run.Finish($"Would delete {Describe(offsets.Length)}.");
-        run.Confirm($"This deletes {Describe(offsets.Length)}.");
+        await ConfirmAsync(run, client.Admin, group, Describe(offsets.Length));
         var results = await client.Admin.DeleteGroupOffsetsAsync(group.Id, offsets.Select(static one => one.TopicPartition));
         if (results.Count(static one => one.Error is null) is > 0 and int deleted) run.Say($"Deleted {Describe(deleted)}.");
         return run.Report(results);
@@ -65,9 +66,16 @@ internal sealed class GroupDeleteOffsets : FriendlyCommand
         if (!(await admin.ListShareGroupOffsetsAsync(group.Id)).Any(one => one.Partition.Topic == topic)) throw NoOffsets(group);
         string loss = $"the offsets of the share group \"{group.Id}\" in the topic \"{topic}\"";
         if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
-        run.Confirm($"This deletes {loss}.");
+        await ConfirmAsync(run, admin, group, loss);
         (await admin.DeleteShareGroupOffsetsAsync(group.Id, [topic]))[0].EnsureSuccess();
         return run.Finish($"Deleted {loss}.");
+    }
+
+    private static async Task ConfirmAsync(CommandRun run, IAdminClient admin, GroupDescription group, string loss)
+    {
+        if (run.IsConfirmed) return;
+        bool? isRecorded = await OffsetUndo.IsRecordedAsync(run.WithoutWaiting(admin), group);
+        run.Confirm($"This deletes {loss}. {UndoHints.PromiseGroupUndo(isRecorded)}");
     }
 
     private static CommandFailedException NoOffsets(GroupDescription group) =>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -23,12 +24,12 @@ internal sealed class GroupReset : FriendlyCommand
 
     private readonly Option<bool> _undo = new("--undo")
     {
-        Description = "Instead of --to: restores the offsets before the last reset, which the audit log has.",
+        Description = "Instead of --to: restores the offsets before the last reset or deletion, which the audit log has.",
     };
 
     private readonly Option<string?> _entry = new("--entry")
     {
-        HelpName = "ID", Description = "With --undo: an earlier reset, or a deletion of the group or its offsets, from 'sluice audit'.",
+        HelpName = "ID", Description = "With --undo: an earlier reset or deletion, from 'sluice audit'.",
     };
 
     private readonly Option<string[]> _topics = new("--topic", "-t")
@@ -56,7 +57,7 @@ internal sealed class GroupReset : FriendlyCommand
             new("Read everything again", $"{scope.Command} reset billing --to start"),
             new("See what going back an hour would do", $"{scope.Command} reset billing --to @-1h --dry-run"),
             new("Skip one bad record, without a question", $"{scope.Command} reset billing -t orders -p 3 --shift 1 --yes"),
-            new("Take back the last reset, whoever made it", $"{scope.Command} reset billing --undo"),
+            new("Take back the last reset or deletion, whoever made it", $"{scope.Command} reset billing --undo"),
         ];
     }
 
@@ -76,9 +77,9 @@ internal sealed class GroupReset : FriendlyCommand
             ? await _scope.TryFindAsync(admin, name)
             : await _scope.FindAsync(admin, name);
         bool isShare = _scope.IsShareOnly || group?.Kind == GroupKind.Share;
-        if (group is null) run.Warn($"There is no group \"{name}\" yet. A reset creates it.{await admin.SuggestGroupAsync(name)}");
+        if (group is null) run.Warn($"There is no group \"{name}\" yet. A reset creates it.{await ExplainAbsenceAsync(admin, name)}");
         else if (GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
-        OffsetMove[] plan = await PlanAsync(run, admin, to, group is null ? [] : await ReadOffsetsAsync(admin, name, isShare));
+        OffsetMove[] plan = await PlanAsync(run, admin, to, group is null ? [] : await GroupOffsetReader.ReadAsync(admin, name, isShare));
         run.Print(OffsetMove.List(plan));
 
         // A share group also forgets what it has finished behind its start, so a reset to the same offset changes something.
@@ -93,11 +94,8 @@ internal sealed class GroupReset : FriendlyCommand
         return run.Report(results);
     }
 
-    /// <summary>A share group has no offset in a partition that it has not read yet.</summary>
-    public static async Task<Dictionary<TopicPartition, Offset>> ReadOffsetsAsync(IAdminClient admin, string name, bool isShare) => isShare
-        ? (await admin.ListShareGroupOffsetsAsync(name))
-            .ToDictionary(static one => one.Partition, static one => one.Error is null ? one.Start : throw new KafkaException(one.Error))
-        : (await admin.ListGroupOffsetsAsync(name)).ToDictionary(static one => one.TopicPartition, static one => one.Offset);
+    private static async Task<string> ExplainAbsenceAsync(IAdminClient admin, string name) =>
+        await UndoHints.DescribeDeletedGroupAsync(admin, name) is { } deletion ? $"\n{deletion}" : await admin.SuggestGroupAsync(name);
 
     private async Task<int> UndoAsync(CommandRun run)
     {

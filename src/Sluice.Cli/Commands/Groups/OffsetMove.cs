@@ -9,6 +9,9 @@ namespace Sluice.Cli.Commands.Groups;
 /// <param name="To">The offset from which the group will read.</param>
 internal sealed record OffsetMove(TopicPartition Partition, long? From, long To)
 {
+    /// <summary>True for an undo. A partition without an offset then gets back one that it has had.</summary>
+    public bool IsUndo { get; init; }
+
     /// <summary>Negative if records are read again, and positive if some are skipped.</summary>
     private long? Change => To - From;
 
@@ -24,17 +27,19 @@ internal sealed record OffsetMove(TopicPartition Partition, long? From, long To)
     {
         long again = moves.Sum(static move => Math.Max(0, -move.Change ?? 0));
         long skipped = moves.Sum(static move => Math.Max(0, move.Change ?? 0));
-        int added = moves.Count(static move => move.From is null);
+        int added = moves.Count(static move => move is { From: null, IsUndo: false });
+        int restored = moves.Count(static move => move is { From: null, IsUndo: true });
         List<string> parts = [];
         if (again > 0) parts.Add($"read {HumanText.FormatCount(again, "record")} again");
         if (skipped > 0) parts.Add($"skip {HumanText.FormatCount(skipped, "record")}");
         if (added > 0) parts.Add($"have a first offset in {HumanText.FormatCount(added, "partition")}");
+        if (restored > 0) parts.Add($"go on from its old offset in {HumanText.FormatCount(restored, "partition")}");
         return parts is [] ? "start again at the same offsets" : string.Join(" and ", parts);
     }
 
     private Cell Describe() => Change switch
     {
-        null => new Cell { Text = "first offset" },
+        null => new Cell { Text = IsUndo ? "old offset" : "first offset" },
         0 => (Cell)0 with { Text = "none" },
         < 0 and long change => (Cell)change with { Text = $"reads {HumanText.FormatCount(-change)} again" },
         long change => (Cell)change with { Text = $"skips {HumanText.FormatCount(change)}", Tint = Tint.Yellow },

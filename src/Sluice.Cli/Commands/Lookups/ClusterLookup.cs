@@ -16,6 +16,8 @@ internal static class ClusterLookup
     {
         AdminResult<string, TopicDescription> found = await FreshTopic.DescribeAsync(admin, name, Patience);
         if (found.Error?.Code != ErrorCode.UnknownTopicOrPartition) return found.EnsureSuccess();
+        if (await UndoHints.DescribeDeletedTopicAsync(admin, name) is { } deletion)
+            throw CommandFailedException.NotFound($"There is no topic \"{name}\" any more.\n{deletion}");
         string hint = HumanText.Suggest(name, await admin.ListTopicsAsync(includeInternal: true), quote: "\"");
         throw CommandFailedException.NotFound(
             $"There is no topic \"{name}\".{hint}\n"
@@ -28,6 +30,8 @@ internal static class ClusterLookup
     public static async Task<GroupDescription> FindGroupAsync(this IAdminClient admin, string name)
     {
         if (await admin.TryFindGroupAsync(name) is { } group) return group;
+        if (await UndoHints.DescribeDeletedGroupAsync(admin, name) is { } deletion)
+            throw CommandFailedException.NotFound($"There is no group \"{name}\" any more.\n{deletion}");
         string hint = await admin.SuggestGroupAsync(name);
         throw CommandFailedException.NotFound($"There is no group \"{name}\".{hint}\n'sluice group list' shows the groups.");
     }

@@ -122,7 +122,9 @@ internal sealed class ProduceCommand : FriendlyCommand
             DoubtsLines = source is { IsTyped: false, Count: null } && !run.Get(_raw) && !maker.IsTombstone && maker.KeySeparator is null,
             DoubtPlainValue = values == FieldEncoding.Unsaid ? () => DoubtPlainValueAsync(schemas, topic.Name) : null,
         };
-        return await sender.SendAsync(source);
+        int code = await sender.SendAsync(source);
+        if (code != ExitCode.Ok) await UndoHints.WarnIfDeletedAsync(run, client.Admin, [topic]);
+        return code;
     }
 
     private static async Task<ExpiryWatch?> WatchExpiryAsync(CommandRun run, IAdminClient admin, string topic) =>

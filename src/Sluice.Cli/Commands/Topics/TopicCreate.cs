@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 
 namespace Sluice.Cli.Commands.Topics;
@@ -67,6 +68,7 @@ internal sealed class TopicCreate : FriendlyCommand
             string replicas = HumanText.FormatCount(topic.ReplicationFactor, "replica");
             run.Say($"{(run.IsDryRun ? "Would create" : "Created")} the topic \"{topic.Name}\" with {partitions} and {replicas}.");
         }
+        await UndoHints.WarnOfNamesakesAsync(run, client.Admin, [.. from topic in results where topic.IsSuccess select topic.Value!.Name]);
         return run.Report(results.Except(existing));
     }
 

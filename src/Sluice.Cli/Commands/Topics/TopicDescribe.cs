@@ -29,6 +29,7 @@ internal sealed class TopicDescribe : FriendlyCommand
     {
         await using KafkaClient client = await run.ConnectAsync();
         TopicDescription topic = await client.Admin.FindTopicAsync(run.Get(_topic));
+        await UndoHints.WarnOfNamesakesAsync(run, client.Admin, [topic.Name]);
         IAdminClient admin = run.WithoutWaiting(client.Admin);
         var readingSettings = run.TryReadAsync("settings", limit => admin.DescribeConfigAsync(ConfigTarget.Topic(topic.Name), limit));
         var readingGroups = run.TryReadAsync("groups", limit => ReadGroupsAsync(admin, topic.Name, limit));

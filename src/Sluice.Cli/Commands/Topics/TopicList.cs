@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection;
 
@@ -38,7 +39,7 @@ internal sealed class TopicList : FriendlyCommand
             TopicRoles roles = await TopicRoles.ReadAsync(client.Admin, TopicRoles.Patience);
             names = [.. names.Where(name => !roles.HoldsSchemas(name))];
         }
-        if (names.Count == 0) run.Say("There are no topics. 'sluice topic create NAME' makes one.");
+        if (names.Count == 0) run.Say($"There are no topics. {await UndoHints.AdviseWithoutTopicsAsync(client.Admin)}");
         if (run.Format == OutputFormat.Name) return run.PrintNames(names);
 
         // A topic may have been deleted meanwhile.

@@ -60,6 +60,7 @@ internal sealed class CopyTarget(CommandRun run, IAdminClient ofSource, IAdminCl
         }
         run.Say($"{(run.IsDryRun ? "Would create" : "Created")} the topic \"{name}\" with "
             + $"{HumanText.FormatCount(topic.Partitions, "partition")} and {HumanText.FormatCount(replicas, "replica")}.");
+        await UndoHints.WarnOfNamesakesAsync(run, ofTarget, [name]);
         return run.IsDryRun ? source with { Name = name } : (await FreshTopic.DescribeAsync(ofTarget, name, Patience)).EnsureSuccess();
     }
 

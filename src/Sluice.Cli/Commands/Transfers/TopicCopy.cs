@@ -86,6 +86,7 @@ internal sealed class TopicCopy : FriendlyCommand
             failure = known;
         }
         await sender.FlushAsync(run);
+        if (sender.Failure is not null) await UndoHints.WarnIfDeletedAsync(run, writer.Admin, [target]);
         failure = sender.Failure ?? failure;
         if (failure is not null || run.Terminal.Signal != 0) return ExplainStop(run, failure, sender, plan, target.Name);
         string count = $"{HumanText.FormatCount(sender.Delivered, "record")} from \"{source.Name}\" to \"{target.Name}\"";

@@ -90,7 +90,9 @@ internal sealed class TopicImport : FriendlyCommand
         {
             Form = run.Get(_format) == Whole ? null : form, SkippedRows = run.Get(_skip),
         };
-        return await import.RunAsync(files);
+        int code = await import.RunAsync(files);
+        if (sender.Failure is not null) await UndoHints.WarnIfDeletedAsync(run, client.Admin, [topic]);
+        return code;
     }
 
     private void Check(CommandRun run, string[] files)

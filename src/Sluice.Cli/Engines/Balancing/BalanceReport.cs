@@ -44,6 +44,7 @@ internal static class BalanceReport
         if (moves.Length == 0)
         {
             to.WriteLine(state.UnderWay.Length > 0 ? "Nothing else needs to move."
+                : state.HasLeavingVoter ? "The brokers that are to be removed have no replicas."
                 : state.Brokers.Any(static broker => broker.Role == PlannedBrokerRole.Leaving)
                     ? "The brokers that are to be removed have no replicas, so they can be stopped."
                 : "The cluster is balanced: nothing needs to move.");

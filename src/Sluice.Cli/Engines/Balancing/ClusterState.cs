@@ -7,6 +7,9 @@ namespace Sluice.Cli.Engines.Balancing;
 internal sealed record ClusterState(PlannedBroker[] Brokers, PlannedPartition[] Partitions, ReplicaMove[] UnderWay)
     : ClusterLoad(Brokers, Partitions, UnderWay)
 {
+    /// <summary>True if the controller quorum counts on a broker that is leaving.</summary>
+    public bool HasLeavingVoter { get; init; }
+
     /// <summary>Asks the cluster.</summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="leaving">The brokers that are to be emptied.</param>

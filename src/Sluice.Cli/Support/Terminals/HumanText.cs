@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Sluice.Base.Text;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Support.Terminals;
 
@@ -8,13 +9,7 @@ namespace Sluice.Cli.Support.Terminals;
 internal static class HumanText
 {
     /// <summary>Returns a text such as "512 B", "1.2 GiB" or "201 MiB".</summary>
-    public static string FormatSize(double bytes)
-    {
-        ReadOnlySpan<string> units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
-        int unit = 0;
-        for (; bytes >= 1023.5 && unit < units.Length - 1; unit++) bytes /= 1024;
-        return $"{bytes.ToString(unit > 0 && bytes < 99.95 ? "0.0" : "0", CultureInfo.InvariantCulture)} {units[unit]}";
-    }
+    public static string FormatSize(double bytes) => UnitText.FormatSize(bytes);
 
     /// <summary>Returns a text such as "1,204,118".</summary>
     public static string FormatCount(double count) => count.ToString("N0", CultureInfo.InvariantCulture);
@@ -34,8 +29,7 @@ internal static class HumanText
     };
 
     /// <summary>Returns the local time with its offset.</summary>
-    public static string FormatTime(DateTimeOffset time) =>
-        time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
+    public static string FormatTime(DateTimeOffset time) => UnitText.FormatTime(time);
 
     /// <summary>Returns a question that begins with a space, or nothing if no name is similar.</summary>
     /// <param name="typed">The unknown name.</param>

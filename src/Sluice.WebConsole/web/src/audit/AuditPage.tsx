@@ -1,5 +1,9 @@
+import { useState } from "react";
+import { changesOffsets, UndoDialog } from "../groups/UndoDialog";
 import { cli, format, useApi, useList } from "../lib";
-import { Badge, Empty, Loaded, Notice, Page, Search, Section, Table, type Column } from "../ui";
+import { RestoreDialog } from "../topics/RestoreDialog";
+import type { DeletedTopic, DeletedTopics } from "../topics/types";
+import { actionsColumn, Badge, Button, Empty, Loaded, Notice, Page, Search, Section, Table, type Column } from "../ui";
 
 interface Change {
   name: string;
@@ -50,9 +54,32 @@ const columns: Column<Entry>[] = [
   { title: "Before and after", cell: row => <Changes {...row} /> },
 ];
 
+const hasOffsets = ({ action, changes }: Entry) => changesOffsets(action) && changes.some(({ name }) => name !== "type");
+
 export function AuditPage() {
   const list = useList();
   const log = useApi<{ items: Entry[]; hasMore: boolean; problems: string[] }>("audit", { search: list.search, limit }, refreshMs);
+  const hasDeletions = log.data?.items.some(row => row.action === "topic.delete");
+  const kept = useApi<DeletedTopics>(hasDeletions ? "deleted-topics" : null, { sort: "-deleted", limit: 1000 }, refreshMs).data?.items;
+  const [undoing, setUndoing] = useState<Entry>();
+  const [restoring, setRestoring] = useState<DeletedTopic>();
+  const actions: Column<Entry> = {
+    ...actionsColumn,
+    cell: row => {
+      const topic =
+        row.action === "topic.delete" && kept?.find(({ id }) => row.changes.some(one => one.name === "id" && one.before === id));
+      if (!topic && !hasOffsets(row)) return null;
+      return (
+        <Button
+          changes
+          aria-label={`Undo the ${row.action} of ${row.resource}`}
+          onClick={() => (topic ? setRestoring(topic) : setUndoing(row))}
+        >
+          Undo
+        </Button>
+      );
+    },
+  };
   const empty = (
     <Empty title={list.search ? `Nothing matches “${list.search}”` : "No change is recorded"}>
       Changes of topics, settings, offsets and access appear here, whichever client makes them.
@@ -73,7 +100,14 @@ export function AuditPage() {
                   {problem}
                 </Notice>
               ))}
-              <Table caption="Administrative changes" columns={columns} rows={items} rowKey={row => row.id} pageSize={50} empty={empty} />
+              <Table
+                caption="Administrative changes"
+                columns={[...columns, actions]}
+                rows={items}
+                rowKey={row => row.id}
+                pageSize={50}
+                empty={empty}
+              />
               {hasMore && (
                 <Notice>
                   These are the newest {limit} entries. Search for earlier ones, or use <code>sluice audit --all</code>.
@@ -83,6 +117,8 @@ export function AuditPage() {
           )}
         </Loaded>
       </Section>
+      {undoing && <UndoDialog group={undoing.resource} entry={undoing.id} onClose={() => setUndoing(undefined)} />}
+      {restoring && <RestoreDialog topic={restoring} onClose={() => setRestoring(undefined)} />}
     </Page>
   );
 }

@@ -9,6 +9,7 @@ import { ResetDialog } from "./ResetDialog";
 import { Members, Partitions, Tasks } from "./tables";
 import { Topology } from "./Topology";
 import type { GroupDetails, GroupRow, LagHistory } from "./types";
+import { DeletedGroupNotice, UndoDialog } from "./UndoDialog";
 
 export function GroupPage() {
   const [name] = useParam("name");
@@ -17,7 +18,7 @@ export function GroupPage() {
 
 function Group({ name }: { name: string }) {
   const details = useApi<GroupDetails>("group", { name });
-  const [dialog, setDialog] = useState<"reset" | "delete">();
+  const [dialog, setDialog] = useState<"reset" | "undo" | "delete">();
   const [tab] = useParam("tab");
   const tabs = [
     { id: "", label: "Overview", to: groupPath(name) },
@@ -29,6 +30,9 @@ function Group({ name }: { name: string }) {
     <>
       <Button changes disabled={details.data.partitions.length === 0} onClick={() => setDialog("reset")}>
         Reset offsets
+      </Button>
+      <Button kind="quiet" changes onClick={() => setDialog("undo")}>
+        Undo last change
       </Button>
       <Button kind="quiet" icon="trash" changes onClick={() => setDialog("delete")}>
         Delete group
@@ -71,6 +75,8 @@ function Group({ name }: { name: string }) {
           </>
         )}
       </Loaded>
+      {details.error?.status === 404 && <DeletedGroupNotice group={name} onUndo={() => setDialog("undo")} />}
+      {dialog === "undo" && <UndoDialog group={name} onClose={close} />}
     </Page>
   );
 }
@@ -124,7 +130,8 @@ function DeleteDialog({ group, onClose }: { group: GroupRow; onClose: () => void
       onClose={onClose}
     >
       <p>
-        The group forgets {state}. Consumers that join it later begin where <code>{setting}</code> says. No records are deleted.
+        The group forgets {state}. Consumers that join it later begin where <code>{setting}</code> says. No records are deleted. If the
+        cluster keeps an audit log, you can get the offsets back there.
       </p>
       {!!members && <Notice tone="warn">The group has {format.plural(members, "member")}. Stop its consumers first.</Notice>}
     </FormDialog>

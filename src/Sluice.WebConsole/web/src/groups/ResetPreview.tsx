@@ -10,16 +10,17 @@ interface Props {
   onDone: () => void;
 }
 
-const columns: Column<Move>[] = [
+/** In an undo, a partition without an offset gets back one that it has had. */
+export const moveColumns = (isUndo = false): Column<Move>[] => [
   { title: "Topic", cell: move => move.topic },
   { title: "Partition", numeric: true, cell: move => move.partition },
   { title: "From", numeric: true, cell: move => format.count(move.from) },
   { title: "To", numeric: true, cell: move => format.count(move.to) },
-  { title: "Change", cell: describe },
+  { title: "Change", cell: move => describe(move, isUndo) },
 ];
 
 // The summary takes the focus, so that it is read out, and a second Enter applies nothing unseen.
-const focus = (element: HTMLElement | null) => element?.focus();
+export const focus = (element: HTMLElement | null) => element?.focus();
 
 /** The plan is never loaded again: what it shows is what is sent. */
 export function ResetPreview({ group, plan: { moves, obstacle }, command, onBack, onDone }: Props) {
@@ -43,25 +44,25 @@ export function ResetPreview({ group, plan: { moves, obstacle }, command, onBack
         {effect ? `The group will ${effect}. Nothing has changed yet.` : "The group is there already."}
       </p>
       {obstacle && <Notice tone="warn">{obstacle}</Notice>}
-      <Table caption="Preview" columns={columns} rows={moves} rowKey={move => `${move.topic}:${move.partition}`} pageSize={10} />
+      <Table caption="Preview" columns={moveColumns()} rows={moves} rowKey={move => `${move.topic}:${move.partition}`} pageSize={10} />
     </Form>
   );
 }
 
-function describe({ from, to }: Move) {
-  if (from === null) return <Badge>first offset</Badge>;
+function describe({ from, to }: Move, isUndo: boolean) {
+  if (from === null) return <Badge>{isUndo ? "old offset" : "first offset"}</Badge>;
   if (from === to) return <span className="muted">none</span>;
   const step = distance(from, to);
   return step < 0 ? <Badge tone="info">reads {format.count(-step)} again</Badge> : <Badge tone="warn">skips {format.count(step)}</Badge>;
 }
 
-function summarize(moves: Move[]) {
+export function summarize(moves: Move[], isUndo = false) {
   const sum = (direction: number) => moves.reduce((total, { from, to }) => total + Math.max(0, direction * distance(from ?? to, to)), 0);
   const [again, skipped, added] = [sum(-1), sum(1), moves.filter(move => move.from === null).length];
   const parts = [
     again && `read ${format.plural(again, "record")} again`,
     skipped && `skip ${format.plural(skipped, "record")}`,
-    added && `have a first offset in ${format.plural(added, "partition")}`,
+    added && `${isUndo ? "go on from its old" : "have a first"} offset in ${format.plural(added, "partition")}`,
   ];
   return parts.filter(Boolean).join(" and ");
 }

@@ -71,3 +71,23 @@ export interface ResetPlan {
   moves: Move[];
   obstacle: string | null;
 }
+
+/** An entry of the audit log that has changed offsets. */
+export interface OffsetChange {
+  id: string;
+  action: string;
+  user: string;
+  clientId: string;
+  time: number;
+}
+
+export interface UndoPreview {
+  entry: OffsetChange;
+  moves: Move[];
+  /** The partitions that had no offset before. */
+  removals: string[];
+  warnings: string[];
+  /** Earlier changes after which the group has read nothing. */
+  earlier: OffsetChange[];
+  obstacle: string | null;
+}

@@ -1,6 +1,7 @@
 import { useState } from "react";
-import { change, cli, format, navigate, topicPath, useApi, useList } from "../lib";
+import { change, cli, format, useApi, useList } from "../lib";
 import { actionsColumn, Badge, Button, Empty, FormDialog, Loaded, Notice, Page, Search, Table, TextField, toast, type Column } from "../ui";
+import { RestoreDialog } from "./RestoreDialog";
 import type { DeletedTopic, DeletedTopics } from "./types";
 
 const columns: Column<DeletedTopic>[] = [
@@ -65,30 +66,6 @@ export function DeletedTopicsPage() {
       {restoring && <RestoreDialog topic={restoring} onClose={() => setRestoring(undefined)} />}
       {purging && <PurgeDialog topic={purging} onClose={() => setPurging(undefined)} />}
     </Page>
-  );
-}
-
-function RestoreDialog({ topic, onClose }: { topic: DeletedTopic; onClose: () => void }) {
-  const [name, setName] = useState(topic.name);
-
-  async function restore() {
-    await change("POST", `deleted-topics/${topic.id}/restorations`, { name });
-    toast(`Restored the topic ${name}.`);
-    navigate(topicPath(name));
-  }
-
-  return (
-    <FormDialog
-      title={`Restore ${topic.name}?`}
-      submit="Restore"
-      disabled={name === ""}
-      cli={cli("topic", "restore", topic.name, "--id", topic.id, ...(name === topic.name ? [] : ["--as", name]))}
-      onSubmit={restore}
-      onClose={onClose}
-    >
-      <Notice>Its records, its settings and the positions of its groups come back. The ACLs of the name below apply to it.</Notice>
-      <TextField label="Name" value={name} onChange={setName} />
-    </FormDialog>
   );
 }
 

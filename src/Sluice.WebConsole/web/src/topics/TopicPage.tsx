@@ -11,6 +11,7 @@ import { ClientsTab } from "./ClientsTab";
 import { TopicHealth } from "./columns";
 import { DeleteRecordsDialog } from "./DeleteRecordsDialog";
 import { DeleteTopicDialog } from "./DeleteTopicDialog";
+import { DeletionNotice } from "./DeletionNotice";
 import { GroupsTab } from "./GroupsTab";
 import { PartitionsTab } from "./PartitionsTab";
 import type { TopicDetails, TopicRow } from "./types";
@@ -59,6 +60,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
         )
       }
     >
+      {(row || details.error?.status === 404) && <DeletionNotice key={`${topic} ${details.data?.id}`} name={topic} exists={!!row} />}
       <Loaded from={details}>
         {data => (
           <>

@@ -11,11 +11,12 @@ export function Badge({ tone, children }: { tone?: Tone; children: ReactNode }) 
   return <span className={`badge ${tone ?? ""}`}>{children}</span>;
 }
 
-export function Notice({ tone = "info", children }: { tone?: Tone; children: ReactNode }) {
+export function Notice({ tone = "info", action, children }: { tone?: Tone; action?: ReactNode; children: ReactNode }) {
   return (
     <div className={`notice ${tone}`} role={tone === "bad" ? "alert" : undefined}>
       <Icon name={icons[tone]} />
       <div>{children}</div>
+      {action}
     </div>
   );
 }
