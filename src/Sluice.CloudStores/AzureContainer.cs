@@ -49,13 +49,13 @@ internal sealed class AzureContainer(StoreAddress address) : IBucket
     /// <summary>The blocks go when their blob is deleted.</summary>
     public Task AbortAsync(string key, string upload, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public async Task<(Stream Body, string? Range)?> GetAsync(string key, long position, int length, CancellationToken cancellationToken)
+    public async Task<ObjectPart?> GetAsync(string key, long position, int length, CancellationToken cancellationToken)
     {
         var options = new BlobDownloadOptions { Range = new HttpRange(position, length) };
         try
         {
             BlobDownloadStreamingResult result = await _client.GetBlobClient(key).DownloadStreamingAsync(options, cancellationToken);
-            return (result.Content, result.Details.ContentRange);
+            return new ObjectPart(result.Content, result.Details.ContentRange, result.Details.ETag.ToString());
         }
         catch (RequestFailedException failure) when (failure.Status == (int)HttpStatusCode.RequestedRangeNotSatisfiable)
         {

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Security.Authentication;
 using System.Text;
 using Sluice.Storage.Remote;
 
@@ -8,7 +7,7 @@ namespace Sluice.CloudStores;
 /// <summary>A store in Amazon S3, in a server with the same protocol, or in Azure Blob Storage.</summary>
 public sealed class CloudStore : IRemoteStore
 {
-    /// <summary>How often the libraries repeat a request. The broker tries again later anyway.</summary>
+    /// <summary>How often the libraries repeat a request. A broker tries again later, and a command has <see cref="Waiting"/>.</summary>
     internal const int Retries = 2;
 
     internal const int PageEntries = 1_000;
@@ -25,8 +24,8 @@ public sealed class CloudStore : IRemoteStore
 
     private const int MaxNoteBytes = 4_096;
     private const int PartAttempts = 3;
+    private const int UploadAttempts = 3;
     private const int MaxPages = 5_000;
-    private const int MaxReasonLength = 400;
 
     private readonly CancellationTokenSource _closing = new();
     private readonly StoreAddress _address;
@@ -46,43 +45,37 @@ public sealed class CloudStore : IRemoteStore
     /// <summary>Larger objects are uploaded in parts of this size. S3 wants at least 5 MiB.</summary>
     internal int PartBytes { get; init; } = 16 << 20;
 
+    /// <summary>Null for a broker, whose calls must fail soon.</summary>
+    internal StoreWaiting? Waiting { get; init; }
+
     private IBucket Bucket => _bucket.Value;
+
+    /// <summary>Opens a store for a command. Its calls wait out throttling and outages for minutes, and read on in a broken body.</summary>
+    /// <param name="address">The store.</param>
+    /// <param name="onWaiting">Gets a line for the user now and then while a call waits, on any thread.</param>
+    public static CloudStore OpenPatient(StoreAddress address, Action<string> onWaiting) => new(address) { Waiting = new(onWaiting) };
 
     /// <inheritdoc/>
     public void Write(string key, Stream content)
     {
-        if (content.Length - content.Position <= PartBytes)
+        long start = content.Position;
+        if (content.Length - start <= PartBytes)
         {
-            Send(key, content, content.Position, (whole, all, token) => Bucket.PutAsync(whole, all, token));
+            Put(key, content, start);
             return;
         }
-
-        string upload = "";
-        Run("write", key, async (whole, call) => upload = await Bucket.BeginAsync(whole, call.Token));
-        try
+        for (int attempt = 1; ; attempt++)
         {
-            using var note = new MemoryStream(Encoding.UTF8.GetBytes(upload));
-            Send(key + Unfinished, note, 0, (whole, all, token) => Bucket.PutAsync(whole, all, token));
-            List<string> parts = [];
-            for (long start = content.Position; start < content.Length; start += PartBytes)
-                parts.Add(WritePart(key, upload, parts.Count + 1, content, start));
-            Run("write", key, (whole, call) =>
+            try
             {
-                call.OnAllSent(content.Length);
-                return Bucket.CompleteAsync(whole, upload, parts, call.Token);
-            });
-        }
-        catch (IOException)
-        {
-            TryTidyUp(() =>
+                WriteInParts(key, content, start);
+                return;
+            }
+            catch (IOException failure) when (Waiting is not null && attempt < UploadAttempts && CloudFaults.IsUploadGone(failure))
             {
-                DeleteObject(key);
-                Abort(key, upload);
-            });
-            throw;
+                // Some servers say so if the response to the completion was lost, and the request comes again.
+            }
         }
-
-        TryTidyUp(() => DeleteObject(key + Unfinished));
     }
 
     /// <inheritdoc/>
@@ -91,19 +84,21 @@ public sealed class CloudStore : IRemoteStore
         // After a failure the array is not returned, because the request may still write to it.
         byte[] bytes = ArrayPool<byte>.Shared.Rent(buffer.Length);
         int count = 0;
-        Scan(key, position, buffer.Length, piece =>
-        {
-            piece.CopyTo(bytes.AsSpan(count));
-            count += piece.Length;
-        });
+        Scan(key, new ObjectScan(position, buffer.Length, Collect, onReplaced: () => count = 0));
         bytes.AsSpan(0, count).CopyTo(buffer);
         ArrayPool<byte>.Shared.Return(bytes);
         return count;
+
+        void Collect(ReadOnlySpan<byte> piece)
+        {
+            piece.CopyTo(bytes.AsSpan(count));
+            count += piece.Length;
+        }
     }
 
     /// <inheritdoc/>
     public void Scan(string key, long position, int length, Action<ReadOnlySpan<byte>> onBytes) =>
-        Run("read", key, (whole, call) => ScanAsync(whole, position, length, onBytes, call));
+        Scan(key, new ObjectScan(position, length, onBytes, onReplaced: null));
 
     /// <inheritdoc/>
     public IReadOnlyList<RemoteEntry> List(string folder) => List(folder, "");
@@ -111,9 +106,22 @@ public sealed class CloudStore : IRemoteStore
     /// <inheritdoc/>
     public IReadOnlyList<RemoteEntry> List(string folder, string prefix)
     {
+        string whole = _address.Prefix + folder;
         List<RemoteEntry> entries = [];
-        Run("list", folder, async (whole, call) => entries = await ListAsync(whole, prefix, call));
-        return entries;
+        HashSet<string> pages = [];
+        for (string? page = null; (page = ListPage(folder, prefix, page, entries)) is { Length: > 0 };)
+        {
+            if (!pages.Add(page)) throw Refuse("The server has sent the same page of the listing again.");
+            if (pages.Count == MaxPages) throw Refuse($"The listing has not ended after {MaxPages} pages.");
+        }
+        if (!entries.TrueForAll(entry => entry.Name.StartsWith(whole + prefix, StringComparison.Ordinal)))
+            throw Refuse("The server has listed keys that were not asked for.");
+
+        // Web consoles create an empty object with the name of a folder. An object counts, and not the note that was left beside it.
+        return [.. entries.Where(entry => entry.Name != whole).Select(entry => Describe(entry, whole))
+            .OrderBy(static entry => entry.Bytes == 0).DistinctBy(static entry => entry.Name)];
+
+        IOException Refuse(string reason) => new($"Cannot list {_address}{folder}: {reason}");
     }
 
     /// <inheritdoc/>
@@ -142,9 +150,46 @@ public sealed class CloudStore : IRemoteStore
         }
     }
 
+    /// <summary>Gives a request without a result the form of the others.</summary>
+    private static async Task<bool> DoneAsync(Task request)
+    {
+        await request;
+        return true;
+    }
+
     private static RemoteEntry Describe(RemoteEntry entry, string folder) => entry.Name.EndsWith(Unfinished, StringComparison.Ordinal)
         ? new(entry.Name[folder.Length..^Unfinished.Length], 0)
         : entry with { Name = entry.Name[folder.Length..] };
+
+    private void WriteInParts(string key, Stream content, long first)
+    {
+        string upload = Run("write", key, (whole, call) => Bucket.BeginAsync(whole, call.Token));
+        try
+        {
+            using var note = new MemoryStream(Encoding.UTF8.GetBytes(upload));
+            Put(key + Unfinished, note, 0);
+            List<string> parts = [];
+            for (long start = first; start < content.Length; start += PartBytes)
+                parts.Add(WritePart(key, upload, parts.Count + 1, content, start));
+            Run("write", key, (whole, call) =>
+            {
+                call.OnAllSent(content.Length);
+                return DoneAsync(Bucket.CompleteAsync(whole, upload, parts, call.Token));
+            });
+        }
+        catch (IOException)
+        {
+            TryTidyUp(() =>
+            {
+                // A command may be replacing a chunk that earlier backups need. A broker's keys are new.
+                if (Waiting is null) DeleteObject(key);
+                Abort(key, upload);
+            });
+            throw;
+        }
+
+        TryTidyUp(() => DeleteObject(key + Unfinished));
+    }
 
     /// <summary>The libraries repeat neither a part that has stalled, nor one that the server has found damaged.</summary>
     private string WritePart(string key, string upload, int number, Stream content, long start)
@@ -153,32 +198,32 @@ public sealed class CloudStore : IRemoteStore
         {
             try
             {
-                string tag = "";
-                Send(key, content, start, async (whole, part, token) =>
-                    tag = await Bucket.PutPartAsync(whole, upload, number, part, token));
-                return tag;
+                return Send(key, content, start, (whole, part, token) => Bucket.PutPartAsync(whole, upload, number, part, token));
             }
-            catch (IOException) when (attempt < PartAttempts)
+            catch (IOException) when (Waiting is null && attempt < PartAttempts)
             {
                 // The parts before it are kept.
             }
         }
     }
 
-    /// <summary>Lends a request at most one part of the content.</summary>
-    private void Send(string key, Stream content, long start, Func<string, LentStream, CancellationToken, Task> request)
+    private void Put(string key, Stream content, long start) =>
+        Send(key, content, start, (whole, all, token) => DoneAsync(Bucket.PutAsync(whole, all, token)));
+
+    /// <summary>Lends each attempt at most one part of the content.</summary>
+    private T Send<T>(string key, Stream content, long start, Func<string, LentStream, CancellationToken, Task<T>> request) => Repeat(() =>
     {
         using var call = new CloudCall(Patience, _closing.Token);
         using var part = new LentStream(content, start, Math.Min(PartBytes, content.Length - start), call);
         try
         {
-            Run("write", key, call, whole => request(whole, part, call.Token));
+            return Attempt("write", key, call, whole => request(whole, part, call.Token));
         }
         finally
         {
             part.TakeBack();
         }
-    }
+    });
 
     private string? ReadNote(string key)
     {
@@ -195,82 +240,53 @@ public sealed class CloudStore : IRemoteStore
 
     private void Abort(string key, string upload)
     {
-        if (upload.Length > 0) Run("abort the upload of", key, (whole, call) => Bucket.AbortAsync(whole, upload, call.Token));
+        if (upload.Length > 0) Run("abort the upload of", key, (whole, call) => DoneAsync(Bucket.AbortAsync(whole, upload, call.Token)));
         DeleteObject(key + Unfinished);
     }
 
-    private void DeleteObject(string key) => Run("delete", key, (whole, call) => Bucket.DeleteAsync(whole, call.Token));
+    private void DeleteObject(string key) => Run("delete", key, (whole, call) => DoneAsync(Bucket.DeleteAsync(whole, call.Token)));
 
-    private async Task ScanAsync(string key, long position, int length, Action<ReadOnlySpan<byte>> onBytes, CloudCall call)
+    private void Scan(string key, ObjectScan scan) =>
+        Run("read", key, (whole, call) => scan.AttemptAsync(Bucket, whole, call), () => scan.Progress);
+
+    /// <summary>Returns the token of the next page. Each attempt has a list of its own, because one that was given up may go on.</summary>
+    private string? ListPage(string folder, string prefix, string? page, List<RemoteEntry> entries)
     {
-        // HTTP has no empty ranges.
-        if (await Bucket.GetAsync(key, position, Math.Max(1, length), call.Token) is not { } part) return;
-        await using Stream body = part.Body;
-        if (!(part.Range ?? "bytes 0-").StartsWith($"bytes {position}-", StringComparison.Ordinal))
-            throw new IOException($"The server did not send the part from byte {position} on.");
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
-        while (length > 0 && await body.ReadAsync(buffer.AsMemory(0, Math.Min(length, BufferBytes)), call.Token) is > 0 and int read)
+        (List<RemoteEntry> onPage, string? next) = Run("list", folder, async (whole, call) =>
         {
-            onBytes(buffer.AsSpan(0, read));
-            length -= read;
-            call.OnProgress();
-        }
-        ArrayPool<byte>.Shared.Return(buffer);
+            List<RemoteEntry> found = [];
+            return (found, await Bucket.ListAsync(whole + prefix, page, found, call.Token));
+        });
+        entries.AddRange(onPage);
+        return next;
     }
 
-    private async Task<List<RemoteEntry>> ListAsync(string folder, string prefix, CloudCall call)
-    {
-        List<RemoteEntry> entries = [];
-        HashSet<string> pages = [];
-        string? page = null;
-        while ((page = await Bucket.ListAsync(folder + prefix, page, entries, call.Token)) is { Length: > 0 })
+    private T Run<T>(string verb, string key, Func<string, CloudCall, Task<T>> request, Func<long>? countProgress = null) => Repeat(
+        () =>
         {
-            if (!pages.Add(page)) throw new IOException("The server has sent the same page of the listing again.");
-            if (pages.Count == MaxPages) throw new IOException($"The listing has not ended after {MaxPages} pages.");
-            call.OnProgress();
-        }
-        if (!entries.TrueForAll(entry => entry.Name.StartsWith(folder + prefix, StringComparison.Ordinal)))
-            throw new IOException("The server has listed keys that were not asked for.");
+            using var call = new CloudCall(Patience, _closing.Token);
+            return Attempt(verb, key, call, whole => request(whole, call));
+        },
+        countProgress);
 
-        // Web consoles create an empty object with the name of a folder. An object counts, and not the note that was left beside it.
-        return [.. entries.Where(entry => entry.Name != folder).Select(entry => Describe(entry, folder))
-            .OrderBy(static entry => entry.Bytes == 0).DistinctBy(static entry => entry.Name)];
-    }
-
-    private void Run(string verb, string key, Func<string, CloudCall, Task> request)
-    {
-        using var call = new CloudCall(Patience, _closing.Token);
-        Run(verb, key, call, whole => request(whole, call));
-    }
+    private T Repeat<T>(Func<T> attempt, Func<long>? countProgress = null) =>
+        Waiting is null ? attempt() : Waiting.Repeat(attempt, countProgress ?? (static () => 0), _closing.Token);
 
     /// <summary>Runs a request on the thread pool, because the libraries block and ignore tokens while they look for credentials.</summary>
-    private void Run(string verb, string key, CloudCall call, Func<string, Task> request)
+    private T Attempt<T>(string verb, string key, CloudCall call, Func<string, Task<T>> request)
     {
         string whole = _address.Prefix + key;
         try
         {
-            Task.Run(() => request(whole), call.Token).WaitAsync(call.Token).GetAwaiter().GetResult();
+            return Task.Run(() => request(whole), call.Token).WaitAsync(call.Token).GetAwaiter().GetResult();
         }
         catch (Exception failure) when ((failure as FileNotFoundException)?.FileName != whole)
         {
-            string reason = _closing.IsCancellationRequested ? "The store is closed."
-                : call.Token.IsCancellationRequested ? $"The server has not responded for {Patience.TotalSeconds} s."
-                : Summarize(failure);
-            throw new IOException($"Cannot {verb} {_address}{key}: {reason}", failure);
+            string cannot = $"Cannot {verb} {_address}{key}";
+            if (_closing.IsCancellationRequested) throw new IOException($"{cannot}: The store is closed.", failure);
+            if (!call.Token.IsCancellationRequested) throw new IOException($"{cannot}: {CloudFaults.Summarize(failure)}", failure);
+            string silence = $"The server has not responded for {Patience.TotalSeconds} s.";
+            throw new IOException($"{cannot}: {silence}", new TimeoutException(silence, failure));
         }
-    }
-
-    /// <summary>Azure's messages go on with the whole response, and repeat the reason for each attempt.</summary>
-    private static string Summarize(Exception failure)
-    {
-        for (Exception? cause = failure; cause is not null; cause = cause.InnerException)
-        {
-            if (cause is AuthenticationException)
-                return $"TLS failed. Check that the endpoint uses https, and that this machine trusts its certificate: {cause.Message}";
-        }
-        string line = ((failure as AggregateException)?.InnerException ?? failure).Message.Split('\n')[0].Trim();
-        if (line.Contains("resolve AWS credentials", StringComparison.Ordinal))
-            return "The machine has no login for AWS. Set sluice.remote.storage.access.key.id and sluice.remote.storage.secret.";
-        return line[..Math.Min(line.Length, MaxReasonLength)];
     }
 }

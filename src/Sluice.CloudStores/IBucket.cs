@@ -19,9 +19,9 @@ internal interface IBucket : IDisposable
     /// <summary>Frees the parts of an upload, if it has any. The object has been deleted before.</summary>
     Task AbortAsync(string key, string upload, CancellationToken cancellationToken);
 
-    /// <summary>Returns the body and its Content-Range, or null if the object ends before the position.</summary>
+    /// <summary>Returns null if the object ends before the position.</summary>
     /// <exception cref="FileNotFoundException">There is no such object. The exception has the key as its file name.</exception>
-    Task<(Stream Body, string? Range)?> GetAsync(string key, long position, int length, CancellationToken cancellationToken);
+    Task<ObjectPart?> GetAsync(string key, long position, int length, CancellationToken cancellationToken);
 
     /// <summary>Adds one page of the keys with a prefix, up to their next slash. Returns the token of the next page, if any.</summary>
     Task<string?> ListAsync(string prefix, string? page, List<RemoteEntry> entries, CancellationToken cancellationToken);

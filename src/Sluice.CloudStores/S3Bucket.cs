@@ -94,13 +94,13 @@ internal sealed class S3Bucket(StoreAddress address) : IBucket
         }
     }
 
-    public async Task<(Stream Body, string? Range)?> GetAsync(string key, long position, int length, CancellationToken cancellationToken)
+    public async Task<ObjectPart?> GetAsync(string key, long position, int length, CancellationToken cancellationToken)
     {
         var request = new GetObjectRequest { BucketName = address.Place, Key = key, ByteRange = new(position, position + length - 1) };
         try
         {
             GetObjectResponse response = await _client.GetObjectAsync(request, cancellationToken);
-            return (response.ResponseStream, response.ContentRange);
+            return new ObjectPart(response.ResponseStream, response.ContentRange, response.ETag);
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {

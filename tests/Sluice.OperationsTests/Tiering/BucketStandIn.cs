@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Specialized;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using Sluice.Storage.Remote;
@@ -14,14 +15,15 @@ namespace Sluice.OperationsTests.Tiering;
 internal sealed class BucketStandIn : IDisposable
 {
     private readonly HttpListener _server = new();
-    private readonly string _url = $"http://127.0.0.1:{ServerProperties.FreePort()}/";
 
     public BucketStandIn()
     {
-        _server.Prefixes.Add(_url);
+        _server.Prefixes.Add($"http://127.0.0.1:{Port}/");
         _server.Start();
         _ = Task.Run(ServeAsync);
     }
+
+    public int Port { get; } = ServerProperties.FreePort();
 
     public Dictionary<string, byte[]> Objects { get; } = [];
 
@@ -36,14 +38,28 @@ internal sealed class BucketStandIn : IDisposable
 
     public Func<string, bool> IsRefused { get; set; } = static _ => false;
 
-    public StoreAddress AddressOf(StoreKind kind) =>
-        new(kind, "bucket") { Account = "account", Endpoint = new Uri($"{_url}account"), KeyId = "id", Secret = "c2VjcmV0" };
+    /// <param name="kind">The protocol.</param>
+    /// <param name="proxy">The host and port of a proxy before it, or null.</param>
+    public StoreAddress AddressOf(StoreKind kind, string? proxy = null) => new(kind, "bucket")
+    {
+        Account = "account", Endpoint = new Uri($"http://{proxy ?? $"127.0.0.1:{Port}"}/account"), KeyId = "id", Secret = "c2VjcmV0",
+    };
 
     public void Dispose() => _server.Close();
 
     private static (int, byte[]) Xml(int status, string text) => (status, Encoding.UTF8.GetBytes(text));
 
     private static (int, byte[]) Error(int status, string code) => Xml(status, $"<Error><Code>{code}</Code></Error>");
+
+    private static byte[] CutRange(HttpListenerContext context, byte[] whole)
+    {
+        string? header = context.Request.Headers["Range"] ?? context.Request.Headers["x-ms-range"];
+        if (!RangeHeaderValue.TryParse(header, out RangeHeaderValue? asked)) return whole;
+        (int first, int last) = ((int)asked.Ranges.First().From!, (int)Math.Min(asked.Ranges.First().To!.Value, whole.Length - 1));
+        context.Response.StatusCode = 206;
+        context.Response.Headers["Content-Range"] = $"bytes {first}-{last}/{whole.Length}";
+        return whole[first..(last + 1)];
+    }
 
     private async Task ServeAsync()
     {
@@ -53,7 +69,8 @@ internal sealed class BucketStandIn : IDisposable
             using var body = new MemoryStream();
             await context.Request.InputStream.CopyToAsync(body);
             (context.Response.StatusCode, byte[] bytes) = Respond(context.Request, body.ToArray());
-            context.Response.Headers["ETag"] = $"\"{new string('0', 32)}\"";
+            context.Response.Headers["ETag"] = $"\"{Convert.ToHexStringLower(SHA256.HashData(bytes))[..32]}\"";
+            if (context.Response.StatusCode == 200) bytes = CutRange(context, bytes);
             context.Response.Close(bytes, willBlock: true);
         }
     }
