@@ -21,7 +21,7 @@ internal static class FolderStorage
             {
                 FirstStart.Join => folder.ReadJoining(),
                 FirstStart.NewCluster when folder.MayFound => folder.ReadFounding(settings.NodeId),
-                _ => throw new CommandFailedException(Advise(folder, metadata)),
+                _ => throw new CommandFailedException(RestoreMarks.Explain(metadata) ?? Advise(folder, metadata)),
             };
             DevelopmentStorage.CreateFormatter(settings).Format(request, TextWriter.Null);
             if (start == FirstStart.NewCluster) EndFounding(folder, settings);

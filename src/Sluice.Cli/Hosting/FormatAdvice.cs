@@ -11,6 +11,7 @@ internal static class FormatAdvice
     /// <summary>Returns the text for a directory that is not formatted.</summary>
     public static string For(string directory, string file, BrokerSettings settings)
     {
+        if (RestoreMarks.Explain(directory) is { } unfinished) return unfinished;
         IDisk disk = Machine.Disk(settings);
         string? cluster = settings.Disk.AllDirs.Select(d => ClusterOf(disk, d)).FirstOrDefault(id => id is not null);
         string metadata = settings.Disk.MetadataLogDir;

@@ -1,6 +1,9 @@
+using System.Security.Cryptography;
+using System.Text;
 using Sluice.Cli.Engines.Backups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Metadata.Audit;
+using Sluice.Metadata.Configs;
 using Sluice.Server.Hosting.Formatting;
 using Sluice.Server.Settings;
 using Sluice.Storage.Checkpoints;
@@ -12,6 +15,9 @@ namespace Sluice.Cli.Hosting;
 internal sealed record NodeRestore(BackupFolder Backups, Manifest Manifest, BrokerSettings Settings, Terminal Terminal)
 {
     public bool KeepsOldRecords { get; init; }
+
+    /// <summary>True if all nodes get their settings from one source, so that a controller's are those of the brokers.</summary>
+    public bool SharesSettings { get; init; }
 
     public bool IsBroker => Settings.Roles.HasFlag(ProcessRoles.Broker);
 
@@ -25,14 +31,29 @@ internal sealed record NodeRestore(BackupFolder Backups, Manifest Manifest, Brok
             throw new CommandFailedException($"{used} is not empty, so nothing was restored.\nMove away what is in it.");
     }
 
+    /// <summary>Throws unless the node's directories are empty, or have only what a restore has left when it was ended.</summary>
+    public void RequireEmptyOrUnfinished()
+    {
+        using RestoreMarks marks = CreateMarks();
+        marks.RequireEmptyOrUnfinished();
+    }
+
+    /// <summary>True if this restore was begun in the node's directories, and has not finished.</summary>
+    public bool WasBegun(RestorePlan plan, FormatRequest request)
+    {
+        using RestoreMarks marks = CreateMarks();
+        return marks.AreOf(Identify(plan, request));
+    }
+
     /// <summary>Each restore of a backup gets the same ids, so it would take over what an earlier one has uploaded and deleted.</summary>
     public void RequireUnusedStore(string clusterId)
     {
         if (Settings.RemoteStore is not { } address) return;
         try
         {
-            using IRemoteStore store =
-                address.Kind == StoreKind.Folder ? new FolderStore(Machine.Disk(Settings), address.Place) : Machine.OpenCloudStore(address);
+            using IRemoteStore store = address.Kind == StoreKind.Folder
+                ? new FolderStore(Machine.Disk(Settings), address.Place)
+                : CommandStores.Open(address, Terminal);
             if (store.List($"{clusterId}/").Count == 0) return;
         }
         catch (IOException failure)
@@ -51,18 +72,37 @@ internal sealed record NodeRestore(BackupFolder Backups, Manifest Manifest, Brok
         int replicas = 0;
         using var work = new LongWork(Terminal, "the records of the backup", HumanText.FormatSize);
         var logs = new LogRestore(Backups, plan, Machine.Disk(Settings), Manifest.Time.ToUnixTimeMilliseconds()) { Work = work };
+        var layers = new BrokerConfigLayers(plan.Configs, nodeId: -1, Settings.Properties.ToDictionary());
+        var settings = new RestoredSettings(Manifest.Settings, layers) { KnowsBrokers = IsBroker || SharesSettings };
+        string identity = Identify(plan, request);
         request = request with
         {
-            RestoredMetadata = plan.CreateMetadata(KeepsOldRecords),
+            // The last run may have been ended between two directories.
+            IgnoreFormatted = true,
+            RestoredMetadata = [.. plan.CreateMetadata(KeepsOldRecords), .. settings.CreateRecords()],
             RestoreLogs = () =>
             {
+                using RestoreMarks marks = CreateMarks();
+                if (marks.Claim(identity)) Output.TryWrite(Terminal.Error, "Going on with the restore that was ended.");
                 if (IsBroker) replicas = logs.Run(Settings.NodeId, Settings.Disk.LogDirs);
                 RestoreAuditLog();
             },
         };
         DevelopmentStorage.CreateFormatter(Settings).Format(request, TextWriter.Null);
         work.Clear();
+        foreach (string warning in settings.ListWarnings(plan.TopicsWithRecords, KeepsOldRecords)) Terminal.Warn(warning);
         return replicas;
+    }
+
+    private RestoreMarks CreateMarks() => new(Settings.Disk.AllDirs, Settings.Disk.MetadataLogDir);
+
+    /// <summary>Stands for all that decides which files the node gets, and where.</summary>
+    private string Identify(RestorePlan plan, FormatRequest request)
+    {
+        string quorum = $"{request.Standalone} {request.InitialControllers}";
+        string node = $"{Settings.NodeId} {IsBroker} {Settings.Disk.LogDirs.Count} {Settings.Disk.AllDirs.Count}";
+        byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{plan.ClusterId} {request.ClusterId} {quorum} {node}"));
+        return $"{Manifest.Name} {Convert.ToHexStringLower(hash)}";
     }
 
     /// <summary>The records must come back without it, too. A backup by release 0.3.0 into the same folder deletes the file.</summary>

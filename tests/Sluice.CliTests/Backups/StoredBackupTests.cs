@@ -72,6 +72,18 @@ public sealed class StoredBackupTests : IDisposable
         Assert.Empty(folder.List());
     }
 
+    [Fact]
+    public void A_run_that_has_stood_still_goes_on_if_nobody_has_taken_its_lock()
+    {
+        using StoredBackupFiles files = Open(new TimerlessClock(_clock));
+        var folder = new BackupFolder(files);
+        using IDisposable held = folder.Lock();
+
+        _clock.Advance(TimeSpan.FromMinutes(11));
+
+        Assert.Equal([Write(folder, 1).Name], folder.List());
+    }
+
     [Theory]
     [InlineData("sluice.remote.storage.endpoint=minio:9000", "must have the form https://")]
     [InlineData("sluice.remote.storage.endpont=http://127.0.0.1:1", "Did you mean sluice.remote.storage.endpoint?")]
@@ -95,6 +107,12 @@ public sealed class StoredBackupTests : IDisposable
 
     private StoredBackupFiles Open(TimeProvider? time = null) =>
         new(new FolderStore(new PortableDisk(), _directory.Path.Replace('\\', '/')), "s3://bucket/", time ?? _clock);
+
+    /// <summary>Time passes without renewals, as in an outage of the store.</summary>
+    private sealed class TimerlessClock(TimeProvider clock) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+    }
 
     private sealed class SlowListing : IRemoteStore
     {

@@ -97,6 +97,7 @@ public sealed class BackupDrillTests
         var topic = await client.Admin.DescribeConfigAsync(ConfigTarget.Topic("orders"));
         Assert.Equal(
             "12345 -1 2", $"{topic["max.message.bytes"].Value} {topic["retention.ms"].Value} {topic["min.insync.replicas"].Value}");
+        Assert.Equal(DrillCluster.OldDeleteRetentionMs, topic["delete.retention.ms"].Value);
         Assert.Equivalent(Acls, await client.Admin.ListAclsAsync(), strict: true);
         Assert.Equal(777, Assert.Single(await client.Admin.DescribeClientQuotasAsync()).Limits["producer_byte_rate"]);
     }

@@ -75,7 +75,12 @@ public sealed class BackupFolderTests : IDisposable
     }
 
     [Fact]
-    public void A_chunk_cannot_lie_outside_the_folder() => Assert.Null(_folder.TryRead(Write("a", new Chunk("../../secret", 1, 0)).Name));
+    public void A_chunk_cannot_lie_outside_the_folder()
+    {
+        File.WriteAllText(_directory["secret"], "s");
+
+        Assert.Null(_folder.TryRead(Write("a", new Chunk("../secret", 1, 0)).Name));
+    }
 
     [Fact]
     public void A_topic_cannot_lie_outside_the_log_directory()

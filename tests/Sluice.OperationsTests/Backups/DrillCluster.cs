@@ -7,6 +7,8 @@ namespace Sluice.OperationsTests.Backups;
 /// <summary>Real nodes with logins and ACLs, which can be destroyed and restored. Commands run in this process, to save time.</summary>
 internal sealed class DrillCluster : IDisposable
 {
+    public const string OldDeleteRetentionMs = "777000000";
+
     private readonly TemporaryDirectory _directory = new();
     private readonly ProcessCluster _cluster = new(SluiceProgram.Path, 3);
 
@@ -17,7 +19,10 @@ internal sealed class DrillCluster : IDisposable
         File.WriteAllText(_directory["controllers"], "security.protocol=PLAINTEXT");
         for (int id = 1; id <= nodes; id++)
         {
-            Run(0, ["kafka-storage", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg", "-c", Configure(id, nodes), .. formatFlags,
+            // Restored nodes get files without this.
+            string file = Configure(id, nodes);
+            File.AppendAllText(file, $"\nlog.cleaner.delete.retention.ms={OldDeleteRetentionMs}\n");
+            Run(0, ["kafka-storage", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg", "-c", file, .. formatFlags,
                 "--add-scram", "SCRAM-SHA-256=[name=admin,password=secret]"]);
             Start(id);
         }

@@ -65,8 +65,15 @@ internal sealed class BackupCreate : FriendlyCommand
         Manifest? previous = Enumerable.Reverse(folder.List()).Select(folder.TryRead).FirstOrDefault(one => one?.ClusterId == clusterId);
         if (previous?.Time > DateTimeOffset.UtcNow)
             throw new CommandFailedException($"The backup {previous.Name} is from the future. Correct the clock, or delete that file.");
+        var progress = new BackupProgress(folder, new UnfinishedBackup(clusterId, previous?.Name, run.Get(_full), []));
+        if (progress.GoesOn) run.Say("Going on with the backup that was ended.");
         using var work = new LongWork(run.Terminal, "the copy of the records", HumanText.FormatCount);
-        var logs = new LogCopies(client, folder, run.Get(_full) ? null : previous) { Work = work, SkipsOffline = run.Get(_skipsOffline) };
+        var logs = new LogCopies(client, folder, run.Get(_full) ? null : previous)
+        {
+            Work = work,
+            Progress = progress,
+            SkipsOffline = run.Get(_skipsOffline),
+        };
         var metadata = new MetadataCopy(client.Admin, controllers ?? client, clusterId, directory)
         {
             Brokers = (login ?? directory) is null ? new BrokerMetadata(client, clusterId) : null,

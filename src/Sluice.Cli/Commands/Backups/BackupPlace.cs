@@ -4,6 +4,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Backups;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Support.Clients;
+using Sluice.Cli.Support.Terminals;
 using Sluice.Server.Settings;
 using Sluice.Storage.Remote;
 
@@ -33,14 +34,14 @@ internal sealed partial class BackupPlace
     public IBackupFiles Open(CommandRun run)
     {
         string place = run.Get(_folder);
-        IBackupFiles files = Open(place, run.Get(_settings));
+        IBackupFiles files = Open(place, run.Get(_settings), run.Terminal);
         if (files is LocalBackupFiles) return files;
         if (Directory.Exists(place)) run.Warn($"An earlier release took this URL for a folder. To use that folder, write ./{place}");
         run.Terminal.Waits.For($"the store {files.Name}");
         return files;
     }
 
-    public static IBackupFiles Open(string place, string? settingsFile)
+    public static IBackupFiles Open(string place, string? settingsFile, Terminal terminal)
     {
         if (place.Length == 0) throw CommandFailedException.Usage("The name of the folder is empty.");
         if (place is ['~', '/' or '\\', ..] && !Directory.Exists(place))
@@ -52,7 +53,7 @@ internal sealed partial class BackupPlace
             return new LocalBackupFiles(Path.GetFullPath(address?.Place ?? place));
         }
         address = RemoteStoreSettings.Read(place, ReadSettings(settingsFile));
-        return new StoredBackupFiles(Machine.OpenCloudStore(address), address.ToString(), TimeProvider.System);
+        return new StoredBackupFiles(CommandStores.Open(address, terminal), address.ToString(), TimeProvider.System);
     }
 
     /// <summary>The message has only the scheme, because people put secrets into URLs.</summary>

@@ -90,7 +90,7 @@ internal sealed class BackupRestore : FriendlyCommand
     private async Task<int> RestoreFolderAsync(CommandRun run, NodeFolder folder, NodeRestore restore, int[] brokers)
     {
         var node = new FolderRestore(folder, restore, brokers, run.Get(_attempt) ?? 1);
-        NodeRestore.RequireEmpty(restore.Settings.Disk.AllDirs);
+        restore.RequireEmptyOrUnfinished();
         RunningQuorum? running;
         using (run.Terminal.Waits.For("controllers that may still run"))
             running = await node.FindRunningAsync();
@@ -117,7 +117,7 @@ internal sealed class BackupRestore : FriendlyCommand
             throw CommandFailedException.Usage($"Node {id} is {(restore.IsBroker ? "a" : "no")} broker, but the partitions "
                 + $"would go to {string.Join(", ", plan.Brokers)}.\nList the brokers of the new cluster with --brokers.");
         }
-        NodeRestore.RequireEmpty(restore.Settings.Disk.AllDirs);
+        restore.RequireEmptyOrUnfinished();
         var request = new FormatRequest
         {
             ClusterId = run.Get(_clusterId) ?? plan.ClusterId,

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Backups;
+using Sluice.Cli.Hosting;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Metadata.Records;
 
@@ -39,7 +40,7 @@ internal sealed class BackupVerify : FriendlyCommand
                 run.Say($"The backup {name} is intact.");
                 BackupCommands.WarnOfDoubt(run, manifest);
             }
-            catch (Exception e) when (e is CommandFailedException or MetadataFaultException or IOException)
+            catch (Exception e) when (e is CommandFailedException or MetadataFaultException or IOException && !CommandStores.IsOutage(e))
             {
                 code = run.Report(new CommandFailedException($"The backup {name} can't be restored.\n{e.Message}"));
             }

@@ -36,8 +36,8 @@ internal static class PodCommand
         ServerProperties properties = ChartHooks.SaveContext(release, terminal).ForNode(pod, Require("MACHINE_ADDRESS", terminal), rack);
         using IDisposable? certificate = release.Tls ? PodFiles.FollowCertificate() : null;
         BrokerSettings settings = SettingsLoader.Load(properties, [], terminal);
-        var volume = new VolumeRestore(
-            settings, terminal, restore => BackupPlace.Open(restore.Place, restore.StoreConfig is "" ? null : restore.StoreConfig));
+        var volume = new VolumeRestore(settings, terminal, restore =>
+            BackupPlace.Open(restore.Place, restore.StoreConfig is "" ? null : restore.StoreConfig, terminal));
 
         // For a volume that is formatted, the tool only checks that it is the one of this cluster and node.
         string? flag = File.Exists($"{PodFiles.Data}/meta.properties") && !volume.IsPending

@@ -1,13 +1,15 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Sluice.Cli.Engines.Backups;
 
 /// <summary>
 /// A folder with backups. Each is a file <c>NAME.backup</c>: the line <c>sluice-backup 1 SHA-256</c>, and then the <see cref="Manifest"/>
 /// as JSON, which has that hash. It is written when all of its files in <c>chunks</c> are flushed. So a run that is killed leaves only
-/// files that no backup uses.
+/// files that no backup uses. The file <c>unfinished</c> names these for the next run. It has the same form, with an
+/// <see cref="UnfinishedBackup"/>.
 /// </summary>
 /// <param name="files">The place.</param>
 internal sealed class BackupFolder(IBackupFiles files)
@@ -16,6 +18,7 @@ internal sealed class BackupFolder(IBackupFiles files)
 
     private const string Suffix = ".backup";
     private const string Chunks = "chunks/";
+    private const string Unfinished = "unfinished";
 
     private long _partsBytes;
 
@@ -48,31 +51,32 @@ internal sealed class BackupFolder(IBackupFiles files)
     public Manifest Read(string name) => TryRead(name)
         ?? throw new CommandFailedException($"{files.Name}/{name}{Suffix} is damaged, or from a newer release of Sluice.");
 
-    public Manifest? TryRead(string name)
-    {
-        ReadOnlySpan<byte> file = files.Read(name + Suffix);
-        int start = file.IndexOf((byte)'\n') + 1;
-        if (!file[..start].SequenceEqual(CreateFirstLine(file[start..]))) return null;
-        try
-        {
-            Manifest? manifest = JsonSerializer.Deserialize(file[start..], ManifestJson.Default.Manifest);
-            return manifest?.Name == name && manifest.Logs.All(IsSound) && manifest.Chunks.All(static chunk => IsHash(chunk?.Hash))
-                ? manifest
-                : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    public Manifest? TryRead(string name) =>
+        TryReadJson(name + Suffix, ManifestJson.Default.Manifest) is { } manifest
+        && manifest.Name == name && manifest.Logs.All(IsSound) && manifest.Chunks.All(static chunk => IsHash(chunk?.Hash))
+            ? manifest
+            : null;
 
+    /// <summary>Writes a backup, unless one of its chunks has vanished in the hours that it may have taken.</summary>
     public void Write(Manifest manifest)
     {
         files.Settle(Chunks);
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(manifest, ManifestJson.Default.Manifest);
-        Put(Append(Append(null, CreateFirstLine(json)), json), manifest.Name + Suffix);
+        if (manifest.Chunks.FirstOrDefault(chunk => !Has(chunk)) is { } lost)
+            throw new CommandFailedException($"No backup was made, because {files.Name}/{Chunks}{lost.Hash} has vanished. Run it again.");
+        WriteJson(manifest.Name + Suffix, manifest, ManifestJson.Default.Manifest);
         files.Settle("");
+        if (files.FindSize(Unfinished) is not null) files.Delete(Unfinished);
     }
+
+    /// <summary>Returns null if no run has left such a note, or if it is damaged.</summary>
+    public UnfinishedBackup? TryReadUnfinished() =>
+        files.FindSize(Unfinished) > 0 && TryReadJson(Unfinished, ManifestJson.Default.UnfinishedBackup) is { } note
+        && note.Logs.All(static log => IsSound(log) && log.Chunks.All(static chunk => IsHash(chunk?.Hash)))
+            ? note
+            : null;
+
+    /// <summary>Returns its size.</summary>
+    public long WriteUnfinished(UnfinishedBackup note) => WriteJson(Unfinished, note, ManifestJson.Default.UnfinishedBackup);
 
     public bool Has(Chunk chunk) => files.FindSize(Chunks + chunk.Hash) == chunk.Bytes;
 
@@ -92,12 +96,13 @@ internal sealed class BackupFolder(IBackupFiles files)
         return part;
     }
 
-    /// <summary>Finishes a chunk. It replaces one of the same name, which may be damaged.</summary>
-    public Chunk Finish(string part, long end)
+    /// <summary>Finishes a chunk. It replaces one of the same name, which may be damaged, unless that is known to be new.</summary>
+    public Chunk Finish(string part, long end, Func<Chunk, bool>? isStored = null)
     {
         Chunk chunk;
         using (FileStream file = Open(part)) chunk = new Chunk(Convert.ToHexStringLower(SHA256.HashData(file)), file.Length, end);
-        Put(part, Chunks + chunk.Hash);
+        if (isStored?.Invoke(chunk) == true) Discard(part);
+        else Put(part, Chunks + chunk.Hash);
         return chunk;
     }
 
@@ -147,6 +152,29 @@ internal sealed class BackupFolder(IBackupFiles files)
         var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, BufferSize = 0 };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         return new FileStream(file, options);
+    }
+
+    private T? TryReadJson<T>(string key, JsonTypeInfo<T> type)
+        where T : class
+    {
+        ReadOnlySpan<byte> file = files.Read(key);
+        int start = file.IndexOf((byte)'\n') + 1;
+        if (!file[..start].SequenceEqual(CreateFirstLine(file[start..]))) return null;
+        try
+        {
+            return JsonSerializer.Deserialize(file[start..], type);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private long WriteJson<T>(string key, T content, JsonTypeInfo<T> type)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(content, type);
+        Put(Append(Append(null, CreateFirstLine(json)), json), key);
+        return json.Length;
     }
 
     private void Put(string part, string key)

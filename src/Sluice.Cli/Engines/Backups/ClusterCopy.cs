@@ -42,8 +42,9 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
                 string? doubt = cut.ChooseSamples(logs.All);
                 if (!logs.Covers(image)) doubt = "partitions were being created, and are saved as empty";
                 if (doubt is not null && (++cuts < MinCuts || cutting.Elapsed < Patience)) continue;
+                SavedSettings settings = await logs.ReadSettingsAsync(warn);
                 SavedLog[] saved = [.. await logs.FinishAsync(cut), .. logs.Inherited];
-                return new Manifest(clusterId, time, Save(image), saved, DescribeOffline() ?? doubt);
+                return new Manifest(clusterId, time, Save(image), saved, DescribeOffline() ?? doubt) { Settings = settings };
             }
             catch (Exception e) when (MayPass(e))
             {

@@ -11,7 +11,8 @@ internal sealed class LocalBackupFiles(string path) : IBackupFiles
 
     public string PartsFolder { get; } = Path.Combine(path, "chunks");
 
-    public long MaxPartsBytes => long.MaxValue;
+    /// <summary>A run that is killed loses these files.</summary>
+    public long MaxPartsBytes => 1 << 30;
 
     /// <summary>Creates a folder that only its owner can read.</summary>
     public static void CreatePrivate(string directory)

@@ -24,6 +24,9 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
     /// <summary>Counts the offsets that are copied, or null.</summary>
     public LongWork? Work { get; init; }
 
+    /// <summary>Has what a run that was ended has stored, and notes what this one stores. It may be null.</summary>
+    public BackupProgress? Progress { get; init; }
+
     /// <summary>True to leave out the partitions without a leader, instead of waiting for them.</summary>
     public bool SkipsOffline { get; init; }
 
@@ -64,6 +67,13 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
 
     public Task CopyAsync(Dictionary<TopicPartition, long> ends) =>
         Task.WhenAll(All.GroupBy(log => FindState(log).Leader).Select(logs => Task.Run(() => CopyAsync(logs.Key, [.. logs], ends))));
+
+    /// <summary>Asks the brokers from which the records have come.</summary>
+    public Task<SavedSettings> ReadSettingsAsync(Action<string> warn) => SettingsSurvey.ReadAsync(
+        _brokers.IntersectBy(All.Select(log => FindState(log).Leader), static broker => broker.Id)
+            .Select(broker => (broker.Id, new NodeLink(client, broker.Host, broker.Port))),
+        [.. ListTopics(_image).Select(static topic => topic.Name)],
+        warn);
 
     /// <summary>Stores the last chunks of several partitions at once, because each takes a round trip to a bucket.</summary>
     public async Task<SavedLog[]> FinishAsync(TransactionCut cut)
@@ -111,8 +121,8 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
                 if (FindLog(topic, i) is not { } log)
                 {
                     (bool isCompacted, bool mayLackEnd) = kinds.GetValueOrDefault(topic.Name);
-                    log = new LogCopy(folder, new TopicPartition(topic.Name, i), topic.Id, isCompacted) { MayLackEnd = mayLackEnd };
-                    if (_saved[(topic.Id.ToString(), i)].FirstOrDefault() is { } saved) log.Continue(saved);
+                    log = new LogCopy(folder, new(topic.Name, i), topic.Id, isCompacted) { MayLackEnd = mayLackEnd, Progress = Progress };
+                    if (!log.Continue(Progress?.Find(topic.Id, i))) log.Continue(_saved[(topic.Id.ToString(), i)].FirstOrDefault());
                 }
                 logs[(topic.Id, i)] = log;
             }

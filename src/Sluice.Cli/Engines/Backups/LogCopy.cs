@@ -31,6 +31,9 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
     /// <summary>See <see cref="CompactedEnds.ArePossible"/>.</summary>
     public bool MayLackEnd { get; init; }
 
+    /// <summary>Learns of each stored chunk, unless it is null.</summary>
+    public BackupProgress? Progress { get; init; }
+
     public long End { get; private set; }
 
     public long CopiedBytes { get; private set; }
@@ -45,13 +48,16 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
     /// <summary>True if not the records are saved, but the state that follows from them.</summary>
     private bool IsReplayed => Offsets is not null || _shares is not null;
 
-    /// <summary>Goes on from an earlier backup. A compacted log can't: tombstones and markers may have come and gone meanwhile.</summary>
-    public void Continue(SavedLog saved)
+    /// <summary>
+    /// Goes on from an earlier run, or returns false. A compacted log can't: tombstones and markers may have come and gone meanwhile.
+    /// </summary>
+    public bool Continue(SavedLog? saved)
     {
-        if (isCompacted || IsReplayed || saved.LastBatch is null || !saved.Chunks.All(folder.Has)) return;
+        if (isCompacted || IsReplayed || saved?.LastBatch is null || !saved.Chunks.All(folder.Has)) return false;
         (_start, End, _lastBatch) = (saved.Start, saved.End, saved.LastBatch);
         _chunks.AddRange(saved.Chunks);
         foreach (BegunTransaction open in saved.Open) _open[open.ProducerId] = open;
+        return true;
     }
 
     /// <summary>Follows retention and truncation. Another leader may have other records, so its last batch must be compared.</summary>
@@ -99,12 +105,18 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
             bytes = bytes[batch.Bytes.Length..];
         }
         int length = 0;
-        for (; End < end && RecordBatchView.TryRead(bytes[length..], out batch); length += batch.Bytes.Length) Follow(batch);
-        if (length == 0 || IsReplayed) return true;
-        _part = folder.Append(_part, bytes[..length]);
-        CopiedBytes += length;
-        _partBytes += length;
-        if (_partBytes >= ChunkBytes || folder.IsCrowded) FinishChunk();
+        while (End < end && RecordBatchView.TryRead(bytes[length..], out batch))
+        {
+            Follow(batch);
+            length += batch.Bytes.Length;
+            if (_partBytes + length < ChunkBytes) continue;
+
+            // A full chunk ends with the same batch however the fetches were cut, so that a later run finds it again.
+            Keep(bytes[..length]);
+            bytes = bytes[length..];
+            length = 0;
+        }
+        Keep(bytes[..length]);
         return true;
     }
 
@@ -130,14 +142,7 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
     {
         FinishChunk();
         JoinSmallChunks();
-        return new SavedLog(topicId.ToString(), partition.Partition, _start, End, _chunks)
-        {
-            LastBatch = isCompacted ? null : _lastBatch,
-            Open = [.. _open.Values],
-            LateCommits = [.. lateCommits],
-            Offsets = Offsets?.Finish(lateCommits) ?? [],
-            Shares = _shares?.States,
-        };
+        return Describe() with { LateCommits = [.. lateCommits], Offsets = Offsets?.Finish(lateCommits) ?? [], Shares = _shares?.States };
     }
 
     private static long Identify(in RecordBatchHeader header) => ((long)header.PartitionLeaderEpoch << 32) | header.Crc;
@@ -185,11 +190,32 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
         }
     }
 
+    /// <summary>The batches must be the last that were followed.</summary>
+    private void Keep(ReadOnlySpan<byte> batches)
+    {
+        if (batches.IsEmpty || IsReplayed) return;
+        _part = folder.Append(_part, batches);
+        CopiedBytes += batches.Length;
+        _partBytes += batches.Length;
+        if (_partBytes >= ChunkBytes || folder.IsCrowded) FinishChunk();
+    }
+
     private void FinishChunk()
     {
-        if (_part is not null) _chunks.Add(folder.Finish(_part, End));
+        if (_part is null) return;
+        _chunks.Add(folder.Finish(_part, End, Progress is null ? null : Progress.WasStored));
         (_part, _partBytes) = (null, 0);
+        Progress?.OnChunkStored(Describe());
     }
+
+    /// <summary>All that was followed must be in finished chunks.</summary>
+    private SavedLog Describe() => new(topicId.ToString(), partition.Partition, _start, End, [.. _chunks])
+    {
+        LastBatch = isCompacted ? null : _lastBatch,
+        Open = [.. _open.Values],
+        LateCommits = [],
+        Offsets = [],
+    };
 
     /// <summary>
     /// Each run adds a chunk, so files and manifests would grow with the number of runs. A chunk that is larger than all behind it

@@ -15,6 +15,10 @@ internal sealed record Manifest(string ClusterId, DateTimeOffset Time, Chunk Met
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Chunk? Audit { get; init; }
 
+    /// <summary>Null in the backups of releases up to 0.4.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SavedSettings? Settings { get; init; }
+
     [JsonIgnore]
     public string Name => NameOf(Time);
 

@@ -6,4 +6,5 @@ namespace Sluice.Cli.Engines.Backups;
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(Manifest))]
+[JsonSerializable(typeof(UnfinishedBackup))]
 internal sealed partial class ManifestJson : JsonSerializerContext;

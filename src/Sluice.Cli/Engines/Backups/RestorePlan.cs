@@ -57,6 +57,14 @@ internal sealed class RestorePlan
 
     public IEnumerable<TopicImage> Topics => _image.Topics.ByName.Values.Where(static topic => LogCopies.IsSaved(topic.Name));
 
+    public IEnumerable<string> TopicsWithRecords =>
+        from topic in Topics
+        where Enumerable.Range(0, topic.Partitions.Length).Any(partition => FindLog(topic, partition) is { Chunks.Count: > 0 })
+        select topic.Name;
+
+    /// <summary>The settings in the backup's metadata.</summary>
+    public ConfigsImage Configs => _image.Configs;
+
     public IEnumerable<SavedLog> Logs => _logs.SelectMany(static logs => logs);
 
     public static MetadataImage ReadImage(BackupFolder folder, Manifest manifest)

@@ -13,6 +13,14 @@ internal sealed class SegmentWriter(string directory, long start) : IDisposable
 
     public long End { get; private set; } = start;
 
+    /// <summary>Goes on in the last segment that is there, whose batches end at this offset.</summary>
+    public void Reopen(long end)
+    {
+        (_base, string path) = RestoredSegments.List(directory).Last();
+        _file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.None, 64 << 10);
+        End = end;
+    }
+
     public void Write(ReadOnlySpan<byte> batch)
     {
         if (!RecordBatchHeader.TryRead(batch, out RecordBatchHeader header) || (_file is not null && header.BaseOffset < End))

@@ -37,13 +37,17 @@ internal sealed class StoreLease : IDisposable
     /// <summary>A temporary folder, which is deleted with the lease.</summary>
     public string LocalFolder => LocalFolderOf(_id);
 
+    private bool IsFresh => _time.GetUtcNow() - _renewed <= Lifetime / 2;
+
     public static StoreLease Take(IRemoteStore store, string url, TimeProvider time)
     {
         var lease = new StoreLease(store, url, time);
         try
         {
-            lease.Write();
-            foreach (RemoteEntry other in store.List(Folder).Where(entry => entry.Name != lease._id)) lease.RemoveIfDead(other.Name);
+            DateTimeOffset now = time.GetUtcNow();
+            lease.Write(now);
+            lease._renewed = now;
+            lease.RequireAlone();
             lease._timer = time.CreateTimer(_ => lease.TryRenew(), null, RenewalPause, RenewalPause);
             return lease;
         }
@@ -54,23 +58,28 @@ internal sealed class StoreLease : IDisposable
         }
     }
 
-    /// <summary>Throws if another run may have taken over. Half of the lifetime is left for clocks that differ.</summary>
-    public void RequireFresh()
+    /// <summary>Renews the lease if another run could soon take over. Half of the lifetime is left for clocks that differ.</summary>
+    public void KeepFresh()
     {
         lock (_lock)
         {
-            if (_renewed is not { } renewed || _time.GetUtcNow() - renewed > Lifetime / 2) throw Lost();
+            if (!IsFresh) Renew();
         }
     }
 
-    /// <summary>Extends the lease, or throws if it is lost.</summary>
+    /// <summary>
+    /// Extends the lease, or throws if it is lost. A run that takes over deletes this lock first. So after an outage of the store, a lock
+    /// that is still there is taken again, in the same way as at the beginning.
+    /// </summary>
     public void Renew()
     {
         lock (_lock)
         {
-            RequireFresh();
-            if (ReadTime(_id) is null) throw Lost();
-            Write();
+            if (_renewed is null || ReadTime(_id) is null) throw Lost();
+            DateTimeOffset now = _time.GetUtcNow();
+            Write(now);
+            if (!IsFresh) RequireAlone();
+            _renewed = now;
         }
     }
 
@@ -118,6 +127,8 @@ internal sealed class StoreLease : IDisposable
 
     private void TryRenew()
     {
+        // The last renewal may still be waiting for the store.
+        if (!_lock.TryEnter()) return;
         try
         {
             Renew();
@@ -126,14 +137,21 @@ internal sealed class StoreLease : IDisposable
         {
             // The next attempt may succeed. Otherwise the backup notices it before it changes anything that counts.
         }
+        finally
+        {
+            _lock.Exit();
+        }
     }
 
-    private void Write()
+    private void Write(DateTimeOffset now)
     {
-        DateTimeOffset now = _time.GetUtcNow();
         using var content = new MemoryStream(Encoding.ASCII.GetBytes(now.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)));
         _store.Write(Folder + _id, content);
-        _renewed = now;
+    }
+
+    private void RequireAlone()
+    {
+        foreach (RemoteEntry other in _store.List(Folder).Where(entry => entry.Name != _id)) RemoveIfDead(other.Name);
     }
 
     private long? ReadTime(string id)

@@ -44,13 +44,16 @@ internal sealed class StoredBackupFiles(IRemoteStore store, string url, TimeProv
     public void Put(string part, string key)
     {
         using var content = new FileStream(part, FileMode.Open, FileAccess.Read, FileShare.None, 0, FileOptions.DeleteOnClose);
+
+        // A run that was killed may have left parts of this object. The new upload would replace the only note of them.
+        if (FindSize(key) == 0) store.Delete(key);
         store.Write(key, content);
         SizesIn(FolderOf(key))[NameOf(key)] = content.Length;
     }
 
     public void Delete(string key)
     {
-        Lease.RequireFresh();
+        Lease.KeepFresh();
         store.Delete(key);
         SizesIn(FolderOf(key)).TryRemove(NameOf(key), out _);
     }

@@ -88,7 +88,7 @@ internal sealed class EmptyVolume(Pod self, VolumeRestore volume) : IHttpApplica
     private static string? FindHeader(HttpResponseMessage response, string name) =>
         response.Headers.TryGetValues(name, out IEnumerable<string>? values) ? Uri.UnescapeDataString(values.First()) : null;
 
-    /// <summary>A restore may take hours. A pod that is stopped meanwhile begins it again at its next start.</summary>
+    /// <summary>A restore may take hours. A pod that is stopped meanwhile goes on at its next start.</summary>
     private async Task RestoreAsync(ChartRelease release, Dictionary<Pod, PodReport> reports, Func<bool> isStopped)
     {
         _restoredPlan = null;

@@ -35,16 +35,20 @@ internal sealed class VolumeRestore(BrokerSettings settings, Terminal terminal, 
             throw CommandFailedException.NotFound($"{files.Name} has no backup \"{wanted.Backup}\". Uninstall, and install again with "
                 + $"another restore.backup. The newest are: {string.Join(", ", names.TakeLast(10))}");
         }
-        var restore = new NodeRestore(backups, backups.Read(wanted.Backup), settings, terminal) { KeepsOldRecords = wanted.KeepOldRecords };
+        var restore = new NodeRestore(backups, backups.Read(wanted.Backup), settings, terminal)
+        {
+            KeepsOldRecords = wanted.KeepOldRecords,
+            SharesSettings = true,
+        };
         var racks = release.ListPods().Where(static pod => pod.IsBroker).ToDictionary(static pod => pod.NodeId, pod => reports[pod].Rack);
         string name = RestoredFounding.NamePlan(release, reports);
         var plan = new RestorePlan(backups, restore.Manifest, [.. racks.Keys]) { Racks = racks, Variant = name };
         restore.RequireUnusedStore(release.ClusterId);
 
         if (!IsPending) NodeRestore.RequireEmpty([Volume]);
-        Clear();
         bool founds = Founding.IsFounder(release, self);
         var request = new FormatRequest { ClusterId = release.ClusterId, Standalone = founds, NoInitialControllers = !founds };
+        if (!IsPending || !restore.WasBegun(plan, request)) Clear();
         int replicas = restore.Run(plan, request);
         Mark(name);
         Output.TryWrite(terminal.Error, $"Restored the backup {wanted.Backup}, with {HumanText.FormatCount(replicas, "replica")}.");

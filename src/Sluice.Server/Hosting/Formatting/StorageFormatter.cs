@@ -40,7 +40,7 @@ public sealed class StorageFormatter(
         output.WriteLine($"Bootstrap metadata: {BootstrapFiles.Describe(features.Records, users)}");
         byte[] bootstrap =
             BootstrapFiles.Bootstrap(features.Records, users.Select(MetadataRecord.V0).Concat(request.RestoredMetadata), nowMs);
-        if (request.RestoreLogs is { } restore) Restore(todo, restore);
+        if (request.RestoreLogs is { } restore) Restore(restore);
         string release = MetadataVersions.Name(features.MetadataVersion);
         foreach (string directory in todo.OrderBy(d => d == settings.Disk.MetadataLogDir))
         {
@@ -50,16 +50,20 @@ public sealed class StorageFormatter(
                 : self is null ? "metadata directory" : "dynamic metadata voter directory";
             output.WriteLine($"Formatting {kind} {directory} with metadata.version {release}.");
             FormatOne(directory, request.ClusterId, bootstrap, self is null ? null : voters, self?.DirectoryId);
-            if (request.RestoreLogs is not null) disk.DeleteFile($"{directory}/{RestoreMarker}");
         }
+
+        // Until the last directory is formatted, the same restore can go on in all of them.
+        if (request.RestoreLogs is null) return;
+        foreach (string directory in settings.Disk.AllDirs) disk.DeleteFile($"{directory}/{RestoreMarker}");
     }
 
-    private void Restore(List<string> directories, Action restoreLogs)
+    private void Restore(Action restoreLogs)
     {
-        foreach (string directory in directories)
+        foreach (string directory in settings.Disk.AllDirs)
         {
             CreateDurably(directory);
-            disk.Open($"{directory}/{RestoreMarker}", DiskOpenMode.CreateNew).Dispose();
+            string marker = $"{directory}/{RestoreMarker}";
+            if (!disk.FileExists(marker)) disk.Open(marker, DiskOpenMode.CreateNew).Dispose();
             disk.SyncDirectory(directory);
         }
         restoreLogs();
@@ -168,8 +172,8 @@ public sealed class StorageFormatter(
         {
             MetaProperties? found = LogDirectoryIdentity.Read(disk, directory);
             string path = $"{directory}/{MetaProperties.FileName}";
-            if (found is null && disk.FileExists($"{directory}/{RestoreMarker}"))
-                throw new StorageFormatException($"The restore into {directory} has not finished. Empty the directory, and restore again.");
+            if (found is null && request.RestoreLogs is null && disk.FileExists($"{directory}/{RestoreMarker}"))
+                throw new StorageFormatException($"The restore into {directory} has not finished. Run it again, and it goes on.");
             if (found is null) todo.Add(directory);
             else if (found.ClusterId != request.ClusterId)
             {
