@@ -13,6 +13,7 @@ internal static class GrowCampaign
             else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
         }
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess) return CampaignOptions.Refuse("This needs root on Linux.");
+        if (kind == "years" && ApacheKafka.Missing is { } missing) return CampaignOptions.Refuse(missing);
         Console.WriteLine($"repeat: ./campaign {kind} {CampaignOptions.Format(numbers)}");
         string folder = Directory.CreateTempSubdirectory("sluice-grow-").FullName;
         try
@@ -20,7 +21,7 @@ internal static class GrowCampaign
             using var machines = new Machines(program, folder) { HasZones = kind == "years" };
             using var cleanup = new SignalCleanup(machines.Dispose);
             var random = new Random(numbers["--seed"]);
-            if (kind == "years") await new YearsRun(machines, $"{folder}/backups").RunAsync(random);
+            if (kind == "years") await PlayYearsAsync(machines, random);
             else await GrowAsync(machines, random);
         }
         catch (Exception failure)
@@ -31,6 +32,20 @@ internal static class GrowCampaign
         Directory.Delete(folder, recursive: true);
         Console.WriteLine("all promises kept");
         return 0;
+    }
+
+    private static async Task PlayYearsAsync(Machines machines, Random random)
+    {
+        using var store = new BadDayStore(machines, random.Next());
+        using var payments = new Payments(machines);
+        using var cleanup = new SignalCleanup(() =>
+        {
+            store.Dispose();
+            payments.Stop();
+        });
+        await store.StartAsync();
+        await new YearsRun(machines, payments, store).RunAsync(random);
+        Console.WriteLine($"the requests to the store met: {store.DescribeFaults()}");
     }
 
     private static async Task GrowAsync(Machines machines, Random random)

@@ -23,12 +23,20 @@ internal sealed class Machines : IDisposable
     /// <summary>Whether the machines stand in three zones, as <see cref="ZoneOf"/> says.</summary>
     public bool HasZones { get; init; }
 
+    /// <summary>The addresses of all machines that the cluster will ever have, as a name in the DNS would give them.</summary>
+    public static string AllServers =>
+        string.Join(',', Enumerable.Range(1, Count).Select(static id => $"{NodeNetwork.AddressOf(id)}:9092"));
+
+    public string LoginFile => $"{ClusterFolder}/admin.properties";
+
+    public string AuthorityFile => $"{ClusterFolder}/ca.pem";
+
     private string ClusterFolder => $"{_folder}/sluice-cluster";
 
     public static char ZoneOf(int id) => "abc"[(id - 1) % 3];
 
     /// <summary>A client with the administrator's credentials, and the addresses that the cluster's folder has now.</summary>
-    public KafkaClient Connect() => new(Config.FromFile<ClientConfig>($"{ClusterFolder}/admin.properties"));
+    public KafkaClient Connect() => new(Config.FromFile<ClientConfig>(LoginFile));
 
     /// <returns>A client with the administrator's login.</returns>
     public KafkaClient Found(params int[] ids)
@@ -70,13 +78,13 @@ internal sealed class Machines : IDisposable
         foreach (int id in ids) Directory.Delete(FolderOf(id), recursive: true);
     }
 
-    /// <summary>Copies the nodes' folders to empty machines, restores the newest backup into them, and starts them.</summary>
-    public void Restore(string backups, int[] ids)
+    /// <summary>Copies the nodes' folders to empty machines, has a backup restored into each, and starts them.</summary>
+    public void Restore(int[] ids, Action<int, string> restoreFolder)
     {
         foreach (int id in ids)
         {
             CopyFolder(id);
-            Type("backup", "restore", backups, FolderOf(id));
+            restoreFolder(id, FolderOf(id));
         }
         foreach (int id in ids) Start(id);
         foreach (int id in ids) _nodes[id].WaitUntilReady();
@@ -85,6 +93,9 @@ internal sealed class Machines : IDisposable
     /// <summary>Runs any command exactly as given, and fails unless it succeeds.</summary>
     /// <returns>What it has printed.</returns>
     public string Type(params string[] words) => Finish(Launch(words));
+
+    /// <summary>Runs a command that must fail, and returns what it has printed.</summary>
+    public string Fail(params string[] words) => Finish(Launch(words), exitCode: 1);
 
     /// <summary>Runs <c>sluice cluster</c> with the context from <c>init</c>, and fails unless it succeeds.</summary>
     public void Run(params string[] words) => Finish(Begin(words));
@@ -96,17 +107,17 @@ internal sealed class Machines : IDisposable
         return Launch(["cluster", .. words, .. patience]);
     }
 
-    private static string Finish(ChildProcess started)
+    private static string Finish(ChildProcess started, int exitCode = 0)
     {
         using ChildProcess command = started;
         Assert.True(command.Process.WaitForExit(SluiceProgram.Patience), $"{command}");
         command.Process.WaitForExit(); // Only this overload waits for the last lines.
-        Assert.Equal(0, command.Process.ExitCode);
+        Assert.Equal(exitCode, command.Process.ExitCode);
         return command.Output;
     }
 
     /// <summary>Starts a command where the operator ran <c>init</c>, so that it finds the cluster's folder.</summary>
-    private ChildProcess Launch(string[] words)
+    public ChildProcess Launch(string[] words)
     {
         Console.WriteLine($"$ sluice {string.Join(' ', words)}");
         var command = new ChildProcess(["env", "--chdir", _folder, _program, .. words])

@@ -6,7 +6,7 @@ namespace Sluice.Scenarios.Growth;
 internal sealed class NumberedTopic(string name)
 {
     private const int PartitionCount = 6;
-    private const int RecordBytes = 300;
+    private const int RecordBytes = 1_000;
     private const int PauseMs = 100;
 
     private readonly long[] _ends = new long[PartitionCount];

@@ -1,10 +1,14 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using Xunit;
 
 namespace Sluice.Scenarios.Growth;
 
-/// <summary>The years of a cluster, played under load with the commands of the manual. Only what follows the backup may be lost.</summary>
-internal sealed class YearsRun(Machines machines, string backups)
+/// <summary>
+/// The years of a cluster, played with the commands of the manual. The applications stop only where the manual says so, while all is lost
+/// and restored. Only what follows the backup may be lost.
+/// </summary>
+internal sealed partial class YearsRun(Machines machines, Payments payments, BadDayStore store)
 {
     private const int Zones = 3;
     private const int Voters = 5;
@@ -18,6 +22,7 @@ internal sealed class YearsRun(Machines machines, string backups)
     private readonly NumberedTopic _invoices = new("invoices");
 
     private long[] _ordersBeforeBackup = [];
+    private string[] _paymentsBeforeBackup = [];
     private long[] _groupOffsets = [];
 
     public async Task RunAsync(Random random)
@@ -32,12 +37,16 @@ internal sealed class YearsRun(Machines machines, string backups)
                 await _invoices.WriteDuringAsync(kafka, () => GrowAsync(kafka));
                 await _invoices.WriteDuringAsync(kafka, () => ReplaceMachinesAsync(kafka));
                 await _invoices.WriteDuringAsync(kafka, () => LoseZoneAsync(kafka, lost));
-                await DeleteAndRestoreTopicAsync(kafka);
-                _ordersBeforeBackup = _orders.Acknowledged;
-                machines.Type("backup", "create", backups);
+                await payments.VerifyAsync(kafka, payments.Acknowledged);
+                payments.AssertNoFailures();
+                await DeleteAndRestoreTopicsAsync(kafka);
+                (_ordersBeforeBackup, _paymentsBeforeBackup) = (_orders.Acknowledged, payments.Acknowledged);
+                store.CreateAfterKill();
             });
             await _orders.VerifyAsync(kafka, _orders.Acknowledged);
         }
+        payments.AssertNoFailures();
+        payments.Stop();
         machines.Destroy([.. Successors.Except(lost)]);
         await RecoverAsync();
     }
@@ -47,6 +56,9 @@ internal sealed class YearsRun(Machines machines, string backups)
         machines.Run("health", "--exit-when-healthy");
         _orders.Create(machines);
         _invoices.Create(machines);
+        payments.Create();
+        payments.Start();
+        await payments.AwaitProgressAsync();
         await _invoices.WriteDuringAsync(kafka, static () => Task.CompletedTask);
         _groupOffsets = _invoices.Acknowledged;
         var offsets = _groupOffsets.Select((offset, partition) => new TopicPartitionOffset(_invoices.Name, partition, offset));
@@ -85,21 +97,38 @@ internal sealed class YearsRun(Machines machines, string backups)
             (await ReadPartitionsAsync(kafka)).All(partition => !partition.InSync.Intersect(lost).Any()), SluiceProgram.Patience);
     }
 
-    private async Task DeleteAndRestoreTopicAsync(KafkaClient kafka)
+    /// <summary>Nobody uses one topic just then. The applications create the other again, and write to it, before the undo.</summary>
+    private async Task DeleteAndRestoreTopicsAsync(KafkaClient kafka)
     {
-        machines.Type("topic", "delete", _invoices.Name, "--yes");
-        await Until.ClusterSaysAsync("the topic and its offsets are gone", async () =>
-            !(await kafka.Admin.ListTopicsAsync()).Contains(_invoices.Name) && (await kafka.Admin.ListGroupOffsetsAsync(Group)).Count == 0,
-            SluiceProgram.Patience);
-        machines.Type("topic", "restore", _invoices.Name);
+        string printed = machines.Type("topic", "delete", _invoices.Name, Payments.Topic, "--yes");
+        await Until.ClusterSaysAsync("one topic and its offsets are gone, and the other is there again", async () =>
+        {
+            IReadOnlyCollection<string> topics = await kafka.Admin.ListTopicsAsync();
+            return !topics.Contains(_invoices.Name) && topics.Contains(Payments.Topic)
+                && (await kafka.Admin.ListGroupOffsetsAsync(Group)).Count == 0;
+        }, SluiceProgram.Patience);
+        await payments.AwaitProgressAsync();
+
+        Assert.Matches(UndoCommand(), printed);
+        foreach (Match command in UndoCommand().Matches(printed)) machines.Type(command.Groups[1].Value.Split(' '));
+
+        await payments.AwaitProgressAsync();
+        await payments.VerifyAsync(kafka, payments.Acknowledged);
+        payments.ForgiveFailures();
         await VerifyInvoicesAsync(kafka);
         await _invoices.WriteDuringAsync(kafka, static () => Task.CompletedTask);
     }
 
     private async Task RecoverAsync()
     {
-        machines.Restore(backups, Successors);
+        machines.Restore(Successors, (node, folder) =>
+        {
+            if (node == Successors[0]) store.RestoreAfterKill(folder);
+            else store.Restore(folder);
+        });
         machines.Run("health", "--exit-when-healthy");
+        string[] beforeLoss = payments.Acknowledged;
+        payments.Start();
         await using KafkaClient kafka = machines.Connect();
         await _orders.VerifyAsync(kafka, _ordersBeforeBackup);
         await VerifyInvoicesAsync(kafka);
@@ -107,9 +136,13 @@ internal sealed class YearsRun(Machines machines, string backups)
         {
             machines.Add(LastNode);
             await SettleAsync(kafka, "restored, and a node added", [.. Successors, LastNode]);
-            machines.Type("backup", "create", backups);
+            store.Create();
         });
         await _orders.VerifyAsync(kafka, _orders.Acknowledged);
+        await payments.AwaitProgressAsync();
+        await payments.VerifyAsync(kafka, [.. _paymentsBeforeBackup, .. payments.Acknowledged.Except(beforeLoss)]);
+        payments.AssertNoFailures();
+        payments.Stop();
         machines.Run("health", "--exit-when-healthy");
     }
 
@@ -137,6 +170,9 @@ internal sealed class YearsRun(Machines machines, string backups)
         }, SluiceProgram.Patience);
         Console.WriteLine($"{step}: settled after {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s");
     }
+
+    [GeneratedRegex("sluice (topic restore [^'\n]+)")]
+    private static partial Regex UndoCommand();
 
     private static async Task<PartitionDescription[]> ReadPartitionsAsync(KafkaClient kafka)
     {
