@@ -3,7 +3,6 @@ using Sluice.Cli.Commands.Acls;
 using Sluice.Cli.Commands.Applying.Files;
 using Sluice.Cli.Commands.Applying.Planning;
 using Sluice.Cli.Commands.Framework;
-using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
@@ -39,8 +38,6 @@ internal sealed class ApplyRun(CommandRun run, string path, Sections pruned)
         await new PlanValidation(run, client.Admin, plan, onlyPlans).RunAsync();
         Refuse(plan.Problems);
         Show(plan);
-        string[] created = [.. plan.Changes.OfType<Change.CreateTopic>().Select(static change => change.Name)];
-        await UndoHints.WarnOfNamesakesAsync(run, client.Admin, created);
         if (plan.Changes.Count == 0) return run.Finish("No changes. The cluster has all that the file lists.");
 
         string count = HumanText.FormatCount(plan.Changes.Count, "change");
