@@ -8,15 +8,36 @@ namespace Sluice.Serialization;
 /// <summary>The serdes that every registry starts with. Their formats are those of Kafka's own serializers.</summary>
 internal static class BuiltInSerdes
 {
-    public static Dictionary<Type, SerdeEntry> Create()
+    // Each group is made when it is first needed, because the JIT compiles ten methods for each struct in it.
+    private static Dictionary<Type, SerdeEntry> Classes => field ??= Create(AddClasses);
+
+    private static Dictionary<Type, SerdeEntry> Structs => field ??= Create(AddStructs);
+
+    private static Dictionary<Type, SerdeEntry> Buffers => field ??= Create(AddBuffers);
+
+    public static SerdeEntry? Find(Type type)
+    {
+        bool isOfBytes = (Nullable.GetUnderlyingType(type) ?? type).GenericTypeArguments is [var item] && item == typeof(byte);
+        return (isOfBytes ? Buffers : type.IsValueType ? Structs : Classes).GetValueOrDefault(type);
+    }
+
+    private static Dictionary<Type, SerdeEntry> Create(Action<Dictionary<Type, SerdeEntry>> fill)
     {
         var serdes = new Dictionary<Type, SerdeEntry>();
+        fill(serdes);
+        return serdes;
+    }
+
+    private static void AddClasses(Dictionary<Type, SerdeEntry> serdes)
+    {
         Add(serdes, new StringSerde());
         Add(serdes, new ByteArraySerde());
-        Add(serdes, new MemorySerde());
-        Add(serdes, new NullableMemorySerde());
         Add(serdes, new NullSerde());
         Add(serdes, new IgnoreSerde());
+    }
+
+    private static void AddStructs(Dictionary<Type, SerdeEntry> serdes)
+    {
         AddWithNullable(serdes, new BooleanSerde());
         AddWithNullable(serdes, new NumberSerde<short>());
         AddWithNullable(serdes, new NumberSerde<int>());
@@ -24,12 +45,12 @@ internal static class BuiltInSerdes
         AddWithNullable(serdes, new NumberSerde<float>());
         AddWithNullable(serdes, new NumberSerde<double>());
         AddWithNullable(serdes, new GuidSerde());
-        AddBuffers(serdes);
-        return serdes;
     }
 
     private static void AddBuffers(Dictionary<Type, SerdeEntry> serdes)
     {
+        Add(serdes, new MemorySerde());
+        Add(serdes, new NullableMemorySerde());
         AddWithNullable(serdes, new BufferSerde<Memory<byte>>(static (data, writer) => writer.Write(data.Span), static bytes => bytes));
         AddWithNullable(
             serdes, new BufferSerde<ArraySegment<byte>>(static (data, writer) => writer.Write(data.AsSpan()), static bytes => bytes));

@@ -15,7 +15,7 @@ namespace Sluice;
 /// <item>Other types are written as JSON, with the web defaults of System.Text.Json, and with their public fields.</item>
 /// <item>A value that is passed as an interface, a base class or object is written as what it is; a text or number as JSON.</item>
 /// <item>What would lose its data in JSON, such as a stream, a task or a message of Protobuf, is refused.</item>
-/// <item>What was written as JSON is read back, also without a setter, or reading throws and names the member.</item>
+/// <item>What was written as JSON is read back, also without a setter, or the sender is refused or warned.</item>
 /// <item>Attributes of Newtonsoft.Json and of data contracts hide members of values, and give them a second name.</item>
 /// </list>
 /// </summary>
@@ -26,8 +26,7 @@ namespace Sluice;
 /// <example><code>new SerdeRegistry().Add(new MoneySerde()).UseJson(ShopJsonContext.Default)</code></example>
 public sealed class SerdeRegistry
 {
-    private readonly Dictionary<Type, SerdeEntry> _serdes = BuiltInSerdes.Create();
-    private readonly HashSet<Type> _added = [];
+    private readonly Dictionary<Type, SerdeEntry> _added = [];
     private readonly Func<Type, SerdeEntry?> _find;
     private JsonSerdes? _json = JsonSerdes.CreateDefault();
     private volatile bool _isReadOnly;
@@ -55,8 +54,7 @@ public sealed class SerdeRegistry
     {
         ArgumentNullException.ThrowIfNull(serde);
         ThrowIfReadOnly();
-        _serdes[typeof(T)] = SerdeEntry.For(serde);
-        _added.Add(typeof(T));
+        _added[typeof(T)] = SerdeEntry.For(serde);
         return this;
     }
 
@@ -98,9 +96,9 @@ public sealed class SerdeRegistry
     public ISerde<T> Get<T>()
     {
         if (!_isReadOnly) _isReadOnly = true;
-        if (_serdes.TryGetValue(typeof(T), out SerdeEntry? entry)) return (ISerde<T>)entry.Serde;
+        if (Find(typeof(T)) is { } entry) return (ISerde<T>)entry.Serde;
         // JSON would be a surprise here: int? and int have the same format, too.
-        if (Nullable.GetUnderlyingType(typeof(T)) is { } type && _added.Contains(type))
+        if (Nullable.GetUnderlyingType(typeof(T)) is { } type && _added.ContainsKey(type))
         {
             throw new InvalidOperationException(
                 $"There is a serde for {type}, but none for its nullable type. Add an ISerde<{type.Name}?> with SerdeRegistry.Add, too.");
@@ -110,8 +108,8 @@ public sealed class SerdeRegistry
     }
 
     /// <summary>
-    /// Returns a serializer for keys or for values that writes what <see cref="Get"/> does. As a producer does, it logs one warning for
-    /// each type whose attributes of Newtonsoft.Json or of a data contract it doesn't follow. Keep it for further records.
+    /// Returns a serializer for keys or for values that writes what <see cref="Get"/> does. As a producer does, it warns once of
+    /// each type whose foreign attributes it doesn't follow, or that may not be read back whole. Keep it for further records.
     /// </summary>
     /// <exception cref="InvalidOperationException">There is no serde for the type.</exception>
     public ISerializer<T> CreateSerializer<T>(MessageComponentType component, ILogger log)
@@ -123,7 +121,9 @@ public sealed class SerdeRegistry
 
     /// <summary>Texts and numbers that are passed as object stay JSON, because a reader of object could not tell them apart.</summary>
     private SerdeEntry? FindForActualType(Type type) =>
-        type.IsPrimitive || type == typeof(string) || type == typeof(Guid) ? null : _serdes.GetValueOrDefault(type);
+        type.IsPrimitive || type == typeof(string) || type == typeof(Guid) ? null : Find(type);
+
+    private SerdeEntry? Find(Type type) => _added.GetValueOrDefault(type) ?? BuiltInSerdes.Find(type);
 
     private void ThrowIfReadOnly()
     {
