@@ -58,6 +58,9 @@ internal static partial class ClientLog
         + "set the runtime option Sluice.Json.WriteLikeNewtonsoft.")]
     public static partial void AttributesNotFollowed(this ILogger log, MessageComponentType component, Type type, string part);
 
+    [LoggerMessage(2045, LogLevel.Warning, "SLU2045 A {Component} of the type {Type} may not be read back whole as that type. {Problems}")]
+    public static partial void NotReadBack(this ILogger log, MessageComponentType component, Type type, string problems);
+
     [LoggerMessage(18, LogLevel.Warning, "The processor goes on from its last commit after attempt {Attempt}: {Reason}")]
     public static partial void ProcessingAgain(this ILogger log, int attempt, string reason);
 }

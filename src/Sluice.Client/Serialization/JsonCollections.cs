@@ -27,7 +27,8 @@ internal static class JsonCollections
 
     /// <summary>True if a value of the one type can be turned into the other.</summary>
     public static bool Fits(Type from, Type to) => to.IsAssignableFrom(from) || Nullable.GetUnderlyingType(from) == to
-        || (IsCollection(from) && IsCollection(to) && FindItemType(from) is { } item && item == FindItemType(to));
+        || (IsCollection(from) && IsCollection(to) && to is not { IsClass: true, IsAbstract: true }
+            && FindItemType(from) is { } item && item == FindItemType(to));
 
     public static bool IsEmpty(object? collection) => collection is IEnumerable items && !items.GetEnumerator().MoveNext();
 
@@ -64,8 +65,8 @@ internal static class JsonCollections
             Array.Copy(all, array, all.Length);
             return array;
         }
-        if (type.GetField("Empty")?.GetValue(null) is { } empty && type.GetMethod("AddRange", [items.GetType()]) is { } addRange)
-            return addRange.Invoke(empty, [items])!;
+        MethodInfo? addAll = type.GetMethod("AddRange", [items.GetType()]) ?? type.GetMethod("Union", [items.GetType()]);
+        if (type.GetField("Empty")?.GetValue(null) is { } empty && addAll is not null) return addAll.Invoke(empty, [items])!;
         object copy = Activator.CreateInstance(type, [items])!;
         return IsStack(type) ? Activator.CreateInstance(type, [copy])! : copy; // Each copy of a stack reverses it.
     }

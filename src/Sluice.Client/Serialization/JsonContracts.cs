@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Sluice.Serialization;
@@ -15,12 +14,12 @@ namespace Sluice.Serialization;
 /// </summary>
 internal sealed class JsonContracts
 {
-    private readonly ConcurrentDictionary<(Type Declared, Type Actual), JsonSubtype> _subtypes = new();
-    private readonly ConcurrentDictionary<(Type Declared, Type Actual), string?> _cutProperties = new();
-    private readonly ConcurrentDictionary<JsonForm, JsonContracts> _forms = new();
-    private readonly ConcurrentDictionary<Type, string> _unfollowed = new();
+    // These are made when they are first needed, because their code must be compiled for the tuple.
+    private ConcurrentDictionary<(Type Declared, Type Actual), JsonSubtype>? _subtypes;
+    private ConcurrentDictionary<(Type Declared, Type Actual), string?>? _cuts;
+    private readonly JsonContracts?[] _forms = new JsonContracts?[(int)JsonForm.Newtonsoft + 1];
     private readonly JsonForm _form;
-    private readonly JsonFieldClashes? _clashes;
+    private readonly bool _withFields;
     private readonly Lazy<JsonSerializerOptions> _reading;
 
     /// <param name="given">The application's options, which are read-only.</param>
@@ -28,11 +27,12 @@ internal sealed class JsonContracts
     /// <param name="form">The form that is written. Reading needs the default, and translates the others into it.</param>
     public JsonContracts(JsonSerializerOptions given, bool withFields, JsonForm form = JsonForm.Newtonsoft)
     {
-        (Given, _form) = (given, form);
-        if (withFields) _clashes = new JsonFieldClashes(given, form);
-        Whole = Derive(Guard, withFields, null);
-        _reading = new(() => Derive(Complete, withFields, new JsonReadOnlyCollections(this)));
+        (Given, _form, _withFields) = (given, form, withFields);
+        Whole = Derive(Guard, FindDetour);
+        _reading = new(() => Derive(Complete, type => FindDetour(type) ?? JsonReadOnlyCollections.FindConverter(type, this)));
     }
+
+    public static bool IsNative => System.Runtime.JitInfo.GetCompiledMethodCount() == 0;
 
     public JsonSerializerOptions Given { get; }
 
@@ -43,6 +43,8 @@ internal sealed class JsonContracts
 
     /// <summary>Tests turn this off to see as little as a program does that was compiled ahead of time.</summary>
     public bool SeesPrivateParts { get; init; } = true;
+
+    private JsonContracts WithoutFields => field ??= new(Given, withFields: false, _form);
 
     public static InvalidOperationException Unknown(Type type) => new(
         $"There is no JSON type information for {type}. Add [JsonSerializable(typeof({type.Name}))] to a "
@@ -69,27 +71,11 @@ internal sealed class JsonContracts
     }
 
     /// <summary>Returns these contracts, or those without fields if the type needs them.</summary>
-    public JsonContracts For(Type type) => _clashes?.CanConvert(type) == true ? _clashes.WithoutFields : this;
+    public JsonContracts For(Type type) => HasClash(type) ? WithoutFields : this;
 
     /// <summary>Returns the same contracts for writing another form.</summary>
     public JsonContracts In(JsonForm form) =>
-        form == _form ? this : _forms.GetOrAdd(form, static (wanted, self) => new(self.Given, self._clashes is not null, wanted), this);
-
-    /// <summary>Names a part of a type whose foreign attributes a form doesn't follow, or returns null.</summary>
-    public string? FindUnfollowed(Type type, JsonForm form)
-    {
-        try
-        {
-            JsonContracts fitting = For(type), inForm = fitting.In(form);
-            if (!fitting.Whole.TryGetTypeInfo(type, out JsonTypeInfo? root)) return null;
-            return FindParts(root).Prepend(root).Where(part => inForm.Whole.TryGetTypeInfo(part.Type, out _))
-                .Select(part => inForm._unfollowed.GetValueOrDefault(part.Type)).OfType<string>().FirstOrDefault();
-        }
-        catch (Exception failure) when (failure is InvalidOperationException or NotSupportedException)
-        {
-            return null; // A part without a contract may never be written. If it is, writing throws.
-        }
-    }
+        form == _form ? this : LazyInitializer.EnsureInitialized(ref _forms[(int)form], () => new(Given, _withFields, form));
 
     /// <summary>Returns the application's contract for a type, without looking at the types within it.</summary>
     public JsonTypeInfo? Peek(Type type) => Given.TypeInfoResolver!.GetTypeInfo(type, Given);
@@ -99,8 +85,8 @@ internal sealed class JsonContracts
 
     /// <summary>True if the application's own contract writes the same, provided that the value has exactly this type.</summary>
     public bool ChangesNothing(JsonTypeInfo root) => UnfitTypes.FindLoss(root) is null && HasNoFields(root) && FindParts(root).All(
-        part => part is { OnSerializing: null, Converter: not AbstractConverter } && part.Type != typeof(object) && HasNoFields(part))
-        && (_form == JsonForm.Plain || !JsonForeignAttributes.AreWithin(root.Type, []));
+        part => part is { OnSerializing: null, Converter: not JsonDetour } && part.Type != typeof(object) && HasNoFields(part))
+        && !JsonReadBack.IsClosedStruct(root) && (_form == JsonForm.Plain || !JsonMarks.IsWithin(root.Type, JsonMarks.AreOn, []));
 
     /// <summary>Writes all the data of a value whose type is derived from the declared one.</summary>
     public void WriteSubtype(Utf8JsonWriter writer, object value, Type declared)
@@ -125,16 +111,45 @@ internal sealed class JsonContracts
         ThrowIfForeign(type);
     }
 
-    private JsonSerializerOptions Derive(Action<JsonTypeInfo> modifier, bool withFields, JsonConverter? further)
+    private JsonSerializerOptions Derive(Action<JsonTypeInfo> modifier, Func<Type, JsonDetour?> findDetour)
     {
         var options = new JsonSerializerOptions(Given) { TypeInfoResolver = Given.TypeInfoResolver!.WithAddedModifier(modifier) };
-        options.IncludeFields |= withFields;
+        options.IncludeFields |= _withFields;
         options.Converters.Add(new JsonEnumTexts.ForMarkedTypes(Given, _form));
         // A converter would begin anew to count references.
-        JsonConverter?[] ofObjects = Given.ReferenceHandler is null ? [new AbstractTypes(this), _clashes, further] : [];
-        foreach (JsonConverter converter in ofObjects.OfType<JsonConverter>()) options.Converters.Add(converter);
+        if (Given.ReferenceHandler is null) options.Converters.Add(new JsonDetour.Chooser(findDetour));
         options.MakeReadOnly();
         return options;
+    }
+
+    private JsonDetour? FindDetour(Type type)
+    {
+        if (type.IsAbstract && IsOpen(type) && Peek(type)!.CreateObject is null)
+        {
+            return new((writer, value) => WriteSubtype(writer, value, type), (ref _) =>
+                throw JsonMembers.WrongType(type, "is abstract. Use a concrete type, or name its types with [JsonDerivedType]."));
+        }
+        // A clash may turn up only while a value is written. As an object, the value keeps the discriminator of its base type.
+        return !HasClash(type) ? null : JsonDetour.To(
+            () => WithoutFields.Whole.GetTypeInfo(Peek(typeof(object)) is null ? type : typeof(object)),
+            (ref reader) => JsonSerializer.Deserialize(ref reader, WithoutFields.Reading.GetTypeInfo(type)));
+    }
+
+    /// <summary>True if a public field has the name of the property that shows it, so that the type must do without fields.</summary>
+    private bool HasClash(Type type)
+    {
+        try
+        {
+            if (!_withFields || !JsonMarks.IsWithin(type, UnfitTypes.MayHaveFields, [])) return false;
+            var withFields = new JsonSerializerOptions(Given) { IncludeFields = true }; // equal options share their contracts
+            withFields.MakeReadOnly();
+            withFields.TryGetTypeInfo(type, out _);
+            return false;
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or NotSupportedException or TypeLoadException or IOException)
+        {
+            return failure is InvalidOperationException; // any other reason than a clash is thrown again if it matters
+        }
     }
 
     private void ThrowIfForeign(Type type)
@@ -161,7 +176,9 @@ internal sealed class JsonContracts
         if (contract.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(contract.Type) is not null) return;
         RemoveMachinery(contract);
         JsonForeignAttributes.Apply(contract, Given, _form, forReading: true);
-        new JsonReadBack(contract, this).Apply();
+        Dictionary<string, JsonPropertyInfo> otherNames = JsonForeignAttributes.FindOtherNames(contract);
+        if (!contract.Type.IsAbstract) new JsonReadBack(contract, this).Apply();
+        JsonSecondNames.Expect(contract, otherNames);
     }
 
     private void Guard(JsonTypeInfo contract)
@@ -169,7 +186,7 @@ internal sealed class JsonContracts
         Type type = contract.Type;
         if (Nullable.GetUnderlyingType(type) is not null) return; // the contract of the underlying type has the guard
         RemoveMachinery(contract);
-        if ((FollowAttributes(contract) ?? UnfitTypes.FindLoss(contract)) is { } problem)
+        if (((JsonMarks.AreOn(type) ? FollowAttributes(contract) : null) ?? UnfitTypes.FindLoss(contract)) is { } problem)
         {
             contract.OnSerializing = _ => throw UnfitTypes.Refuse(type, problem);
         }
@@ -180,6 +197,8 @@ internal sealed class JsonContracts
                 if (value.GetType() != type) ThrowIfLarger(type, value.GetType());
             };
         }
+        if (contract.Properties.Any(static property => property is { Get: not null, Set: null, AssociatedParameter: null }))
+            JsonLosses.GuardStructs(contract, this);
     }
 
     /// <summary>Returns why the type must be refused, or null.</summary>
@@ -187,17 +206,14 @@ internal sealed class JsonContracts
     {
         HashSet<string> oldNames = contract.Properties.Where(static property => property.Get is not null || property.Set is not null)
             .Select(static property => property.Name).ToHashSet(JsonForeignAttributes.GetComparer(contract));
-        string? unfollowed = JsonForeignAttributes.FindUnfollowed(contract, Given, _form);
         string? problem = JsonForeignAttributes.Apply(contract, Given, _form, forReading: false);
-        if (_form == JsonForm.BothNames && JsonSecondNames.Add(contract, oldNames, this) is { } single)
-            unfollowed ??= $"{contract.Type.Name}.{single}";
-        if (unfollowed is not null) _unfollowed[contract.Type] = unfollowed;
+        if (_form == JsonForm.BothNames) JsonSecondNames.Add(contract, oldNames, this);
         return problem;
     }
 
     private void ThrowIfLarger(Type declared, Type actual)
     {
-        if (_cutProperties.GetOrAdd((declared, actual), static (types, self) => self.FindCut(types), this) is not { } cut) return;
+        if ((_cuts ??= []).GetOrAdd((declared, actual), static (types, self) => self.FindCut(types), this) is not { } cut) return;
         string otherWay = Given.ReferenceHandler is null ? "make it abstract" : "declare the member as object";
         throw new InvalidOperationException(
             $"SLU2041 The value contains a {actual} that is declared as {declared}, so its JSON would {cut}. Mark "
@@ -218,7 +234,7 @@ internal sealed class JsonContracts
     }
 
     private JsonSubtype FindSubtype(Type declared, Type actual) =>
-        _subtypes.GetOrAdd((declared, actual), static (types, self) => self.Compare(types.Declared, types.Actual), this);
+        (_subtypes ??= []).GetOrAdd((declared, actual), static (types, self) => self.Compare(types.Declared, types.Actual), this);
 
     private JsonSubtype Compare(Type declared, Type actual)
     {
@@ -229,26 +245,5 @@ internal sealed class JsonContracts
         JsonTypeInfo ofDeclared = declared.IsAbstract ? Peek(declared)! : options.GetTypeInfo(declared);
         if (declared.IsAbstract) JsonForeignAttributes.Apply(ofDeclared, Given, _form, forReading: false);
         return new JsonSubtype(ofDeclared, options.TypeInfoResolver!.GetTypeInfo(actual, options) ?? throw Unknown(actual), _form);
-    }
-
-    private sealed class AbstractTypes(JsonContracts contracts) : JsonConverterFactory
-    {
-        public override bool CanConvert(Type typeToConvert) =>
-            typeToConvert.IsAbstract && contracts.IsOpen(typeToConvert) && contracts.Peek(typeToConvert)!.CreateObject is null;
-
-        public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
-            new AbstractConverter(contracts, typeToConvert);
-    }
-
-    /// <summary>It takes any object, because a program that is compiled ahead of time can't make new generic types.</summary>
-    private sealed class AbstractConverter(JsonContracts contracts, Type declared) : JsonConverter<object>
-    {
-        public override bool CanConvert(Type typeToConvert) => typeToConvert == declared;
-
-        public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            throw JsonMembers.WrongType(declared, "is abstract. Use a concrete type, or name its types with [JsonDerivedType].");
-
-        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
-            contracts.WriteSubtype(writer, value, declared);
     }
 }

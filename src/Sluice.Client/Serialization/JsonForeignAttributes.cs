@@ -59,8 +59,8 @@ internal static class JsonForeignAttributes
         return problem ?? ofOthers;
     }
 
-    /// <summary>Names the type or a member if its attributes ask for more than a form does. It comes before they are applied.</summary>
-    public static string? FindUnfollowed(JsonTypeInfo contract, JsonSerializerOptions given, JsonForm form)
+    /// <summary>Names the type or a member if its attributes ask for more than a form does. The first contract is without them.</summary>
+    public static string? FindUnfollowed(JsonTypeInfo contract, JsonTypeInfo written, JsonSerializerOptions given, JsonForm form)
     {
         if (form >= JsonForm.Renamed) return null;
         Type type = contract.Type;
@@ -72,12 +72,13 @@ internal static class JsonForeignAttributes
         {
             if (property is not { Get: not null, AttributeProvider: MemberInfo member }) continue;
             var marks = JsonMarks.Of(member, type);
-            bool isFiltered = marks.IsHidden || FindCondition(contract, member) is not null;
+            bool isFiltered = marks.IsHidden() || FindCondition(contract, member) is not null;
             bool hasOtherForm = !HasOwnForm(property, marks)
                 && (marks.HasEnumNames || marks.Has("JsonExtensionData") || marks.FindUnsupported() is not null);
-            bool hasOtherName = form != JsonForm.BothNames && FindNewName(contract, property, member) is not null;
+            bool hasOtherName = FindNewName(contract, property, member) is { } name
+                && !written.Properties.Any(second => second.Name == name && second.AttributeProvider is null);
             bool wouldBeOmitted = marks.OmitsNull || marks.OmitsDefault || marks.IsUnchosen;
-            bool differs = !marks.IsHidden && (hasOtherForm || hasOtherName || wouldBeOmitted);
+            bool differs = !marks.IsHidden() && (hasOtherForm || hasOtherName || wouldBeOmitted);
             if (differs || (isFiltered && form == JsonForm.Plain)) return $"{type.Name}.{member.Name}";
         }
         return null;
@@ -118,29 +119,15 @@ internal static class JsonForeignAttributes
     /// <summary>True if attributes hide or rename the member in values of the given type.</summary>
     public static bool Overrule(JsonPropertyInfo property, Type owner, JsonForm form) =>
         form != JsonForm.Plain && property.AttributeProvider is MemberInfo member && JsonMarks.Of(member, owner) is var marks
-        && (marks.IsHidden || (marks.Name is not null && form >= JsonForm.Renamed));
+        && (marks.IsHidden(form == JsonForm.Newtonsoft) || (marks.Name is not null && form >= JsonForm.Renamed));
 
-    /// <summary>True if the type or a part of it has such attributes. A context that only writes has no contracts to ask.</summary>
-    public static bool AreWithin(Type type, HashSet<Type> seen)
-    {
-        if (!seen.Add(type)) return false;
-        IEnumerable<Type> parts = type.HasElementType ? [type.GetElementType()!] : type.GenericTypeArguments;
-        if (!type.HasElementType && type.Namespace?.Split('.')[0] != "System")
-        {
-            MemberInfo[] members = [.. JsonMarks.Lineage(type).SelectMany(static part => part.GetMembers(JsonMarks.Declared))];
-            if (!JsonMarks.Of(type).IsEmpty || members.Any(member => IsMarked(member, type))) return true;
-            parts = parts.Concat(members.OfType<PropertyInfo>().Select(static property => property.PropertyType))
-                .Concat(type.GetFields().Select(static field => field.FieldType)).Append(type.BaseType ?? type);
-        }
-        return parts.Any(part => AreWithin(part, seen));
-    }
+    /// <summary>True if a data contract has hidden a member that has no attribute, and no other member has its name.</summary>
+    public static bool IsLeftOut(JsonPropertyInfo property, Type owner) => property is { Get: null, AttributeProvider: MemberInfo member }
+        && JsonMarks.Of(member, owner) is { IsUnchosen: true, IsIgnored: false } marks && !marks.HasOwn<JsonIgnoreAttribute>()
+        && !property.Name.EndsWith(Displaced, StringComparison.Ordinal);
 
     public static StringComparer GetComparer(JsonTypeInfo contract) =>
         contract.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
-
-    private static bool IsMarked(MemberInfo member, Type owner) => member is PropertyInfo or FieldInfo
-        ? !JsonMarks.Of(member, owner).IsEmpty
-        : !JsonMarks.OfAlone(member).IsEmpty || member.Name.StartsWith("ShouldSerialize", StringComparison.Ordinal);
 
     private static bool DerivesFromPolymorphic(Type type) =>
         JsonMarks.Lineage(type).Any(static part => part.IsDefined(typeof(JsonDerivedTypeAttribute), inherit: false));
@@ -160,7 +147,7 @@ internal static class JsonForeignAttributes
     private static string? Apply(JsonTypeInfo contract, JsonPropertyInfo property, MemberInfo member, JsonForm form, bool forReading)
     {
         var marks = JsonMarks.Of(member, contract.Type);
-        if (marks.IsHidden)
+        if (marks.IsHidden(form == JsonForm.Newtonsoft && !forReading))
         {
             // 0.3.0 wrote the members that were merely not chosen. A collection without a getter is read only if its setter is assigned.
             (property.Get, property.Set, property.IsRequired) = (null, forReading && !marks.IsIgnored ? property.Set : null, false);
@@ -184,7 +171,7 @@ internal static class JsonForeignAttributes
     /// <summary>Returns what is unsupported, or null.</summary>
     private static string? ChangeForm(JsonPropertyInfo property, JsonMarks marks)
     {
-        if (marks.IsEmpty || HasOwnForm(property, marks)) return null;
+        if (HasOwnForm(property, marks)) return null;
         Type type = property.PropertyType;
         if (FindEnumTexts(property, marks) is { } texts) property.CustomConverter = texts;
         if (!marks.Has("JsonExtensionData")) return marks.FindUnsupported();
@@ -257,7 +244,7 @@ internal static class JsonForeignAttributes
     private static bool IsShown(JsonTypeInfo contract, MemberInfo member, JsonMarks marks) => contract.Properties.Any(property =>
         property is { Get: not null, AttributeProvider: MemberInfo other } && JsonMarks.Of(other, contract.Type) is var ofOther
         && (other.Name == member.Name
-            || (!ofOther.IsHidden && GetComparer(contract).Equals(ofOther.Name ?? property.Name, marks.Name ?? member.Name))));
+            || (!ofOther.IsHidden() && GetComparer(contract).Equals(ofOther.Name ?? property.Name, marks.Name ?? member.Name))));
 
     private static JsonPropertyInfo Expose(JsonPropertyInfo property, MemberInfo member)
     {
@@ -296,7 +283,7 @@ internal static class JsonForeignAttributes
     private static void AddCallbacks(JsonTypeInfo contract)
     {
         Type type = contract.Type;
-        if (type.Namespace?.Split('.')[0] == "System") return;
+        if (JsonMarks.IsOfSystem(type)) return;
         foreach (MethodInfo method in JsonMarks.Lineage(type).Reverse().SelectMany(static part => part.GetMethods(JsonMarks.Declared)))
         {
             if (method.GetParameters() is not [var only] || only.ParameterType != typeof(StreamingContext)) continue;

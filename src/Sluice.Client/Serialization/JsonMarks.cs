@@ -27,11 +27,8 @@ internal sealed class JsonMarks
     private JsonMarks(ICustomAttributeProvider? target, IEnumerable<CustomAttributeData> attributes, JsonMarks? owner)
     {
         (_target, _owner) = (target, owner);
-        _nearestFirst = [.. attributes.Where(static attribute => attribute.AttributeType is
-            { Namespace: "Newtonsoft.Json" or "System.Runtime.Serialization" } or { FullName: "System.NonSerializedAttribute" })];
+        _nearestFirst = [.. attributes.Where(IsForeign)];
     }
-
-    public bool IsEmpty => _nearestFirst.Length == 0;
 
     /// <summary>The member must be neither written nor read. Only System.Text.Json's own [JsonInclude] says otherwise.</summary>
     public bool IsIgnored => (Has("JsonIgnore") || Has("IgnoreDataMember") || Has("NonSerialized")) && !HasOwn<JsonIncludeAttribute>();
@@ -42,9 +39,6 @@ internal sealed class JsonMarks
     /// <summary>The member's type wants only chosen members, and this is none.</summary>
     public bool IsUnchosen => _owner!.IsOptIn && !IsChosen && !Has("JsonExtensionData")
         && !HasOwn<JsonIncludeAttribute>() && !HasOwn<JsonPropertyNameAttribute>();
-
-    /// <summary>The member must not be written. A type that chooses no member at all is written whole, as it was by 0.3.0.</summary>
-    public bool IsHidden => IsIgnored || (IsUnchosen && _owner!.ChoosesMembers());
 
     public bool IsOptIn => Has("JsonObject") ? Serialization is OptIn : Has("DataContract");
 
@@ -110,6 +104,27 @@ internal sealed class JsonMarks
         return new(member, attributes.Concat(ofField.Where(static one => one.AttributeType.Namespace != "System")), Of(owner));
     }
 
+    /// <summary>True if the type has the trait, or one that its values can contain. Generic types can name ever new ones.</summary>
+    public static bool IsWithin(Type? type, Func<Type, bool> trait, HashSet<Type> seen)
+    {
+        if (type is null || !seen.Add(type)) return false;
+        if (seen.Count > 1000 || trait(type)) return true;
+        IEnumerable<Type?> parts = type.GenericTypeArguments.Append(type.GetElementType());
+        if (!IsOfSystem(type))
+        {
+            parts = parts.Concat(type.GetProperties(Declared).Select(static property => property.PropertyType))
+                .Concat(type.GetFields().Select(static field => field.FieldType)).Append(type.BaseType);
+        }
+        return parts.Any(part => IsWithin(part, trait, seen));
+    }
+
+    /// <summary>Most types have no marks and no ShouldSerialize methods. Asking this first saves a process much compiling.</summary>
+    public static bool AreOn(Type type) => !IsOfSystem(type) && Lineage(type).Concat(type.GetInterfaces())
+        .SelectMany(static part => part.GetMembers(Declared).Append(part)).Any(static member =>
+            member.Name.StartsWith("ShouldSerialize", StringComparison.Ordinal) || member.CustomAttributes.Any(IsForeign));
+
+    public static bool IsOfSystem(Type type) => type.Namespace?.Split('.')[0] == "System";
+
     public static FieldInfo? FindBackingField(MemberInfo property) =>
         property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Declared);
 
@@ -118,6 +133,13 @@ internal sealed class JsonMarks
     {
         for (Type? part = type; part is not null && part != typeof(object); part = part.BaseType) yield return part;
     }
+
+    /// <summary>
+    /// True if the member must not be written. A type that chooses no member at all is written whole, as it was by 0.3.0. So is a class
+    /// that says nothing itself and only derives from a data contract, unless the application wants exactly what Newtonsoft.Json writes.
+    /// </summary>
+    public bool IsHidden(bool likeNewtonsoft = false) =>
+        IsIgnored || (IsUnchosen && _owner!.ChoosesMembers() && (likeNewtonsoft || IsMeantToBeLeftOut()));
 
     public bool Has(string attribute) => Get(attribute) is not null;
 
@@ -142,6 +164,9 @@ internal sealed class JsonMarks
                 name is "ItemConverterType" or "TypeNameHandling" or "ItemTypeNameHandling" or "IsReference" or "ItemIsReference");
     }
 
+    private static bool IsForeign(CustomAttributeData attribute) =>
+        attribute.AttributeType is { Namespace: "Newtonsoft.Json" or "System.Runtime.Serialization" } or { Name: "NonSerializedAttribute" };
+
     private static bool IsVirtual(MemberInfo member) => member is PropertyInfo { GetMethod.IsVirtual: true };
 
     private static JsonNamingPolicy? ToPolicy(Type? strategy) => strategy?.FullName switch
@@ -154,6 +179,14 @@ internal sealed class JsonMarks
 
     private bool ChoosesMembers() => _target is Type type && Lineage(type).SelectMany(static part => part.GetMembers(Declared))
         .Any(member => member is PropertyInfo or FieldInfo && Of(member, type) is { IsChosen: true, IsIgnored: false });
+
+    /// <summary>True if the member's own class, or one between that and the owner, has [DataContract] or a [DataMember].</summary>
+    private bool IsMeantToBeLeftOut()
+    {
+        Type declaring = ((_target as PropertyInfo)?.GetMethod?.GetBaseDefinition() ?? (MemberInfo)_target!).DeclaringType!;
+        return Lineage((Type)_owner!._target!).Where(declaring.IsAssignableFrom).Any(static part =>
+            OfAlone(part).IsOptIn || part.GetMembers(Declared).Any(static member => OfAlone(member).Has("DataMember")));
+    }
 
     private CustomAttributeData? Get(string name) => Array.Find(_nearestFirst, one => one.AttributeType.Name == $"{name}Attribute");
 

@@ -11,8 +11,10 @@ internal sealed class JsonMembers
     private const int MaxNameBytes = 256;
 
     private readonly JsonTypeInfo _root;
-    private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> _names;
-    private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> _namesAtAnyDepth;
+    private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> _names, _namesAtAnyDepth;
+
+    // A bit for the length of each of these names that has no separators itself. It saves most look-ups.
+    private readonly ulong _lengths;
 
     // How JSON usually begins, for each property. It is empty if any members will do.
     private readonly byte[][] _beginnings = [];
@@ -24,16 +26,20 @@ internal sealed class JsonMembers
         _root = Nullable.GetUnderlyingType(type.Type) is { } plain && type.Options.TryGetTypeInfo(plain, out JsonTypeInfo? of) ? of : type;
         StringComparer comparer = type.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
         _names = _root.Properties.Select(static property => property.Name).ToHashSet(comparer).GetAlternateLookup<ReadOnlySpan<char>>();
-        _namesAtAnyDepth = JsonContracts.FindParts(_root).Append(_root).SelectMany(static part => part.Properties)
-            .Select(static property => property.Name).ToHashSet(StringComparer.OrdinalIgnoreCase).GetAlternateLookup<ReadOnlySpan<char>>();
-        HasStacks = JsonContracts.FindParts(_root).Append(_root).Any(static part => JsonCollections.IsStack(part.Type));
+        JsonTypeInfo[] parts = [.. JsonContracts.FindParts(_root), _root];
+        _namesAtAnyDepth = parts.SelectMany(static part => part.Properties).Select(static property => property.Name)
+            .Where(static name => !name.AsSpan().ContainsAny('_', '-')).ToHashSet(StringComparer.OrdinalIgnoreCase)
+            .GetAlternateLookup<ReadOnlySpan<char>>();
+        foreach (string name in _namesAtAnyDepth.Set) _lengths |= 1UL << Encoding.UTF8.GetByteCount(name);
+        HasStacks = parts.Any(static part => JsonCollections.IsStack(part.Type));
         bool takesAnything = _root.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip || _root.PolymorphismOptions is not null
             || _root.Properties.Any(static property => property.IsExtensionData);
         if (takesAnything || _root.Kind != JsonTypeInfoKind.Object) return;
         if (_root.Properties.Count == 0)
             _cannotBeFilled = UnfitTypes.HasState(_root.Type);
         else if (_root.Properties.Any(CanBeSet) || UnfitTypes.HasState(_root.Type))
-            _beginnings = [.. _names.Set.Select(static name => Encoding.UTF8.GetBytes($"{{\"{name}\""))];
+            _beginnings = [.. _names.Set.Concat(JsonForeignAttributes.FindOtherNames(_root).Keys)
+                .Select(static name => Encoding.UTF8.GetBytes($"{{\"{name}\""))];
     }
 
     /// <summary>True if the type contains a stack, whose items System.Text.Json would read in reverse.</summary>
@@ -42,6 +48,9 @@ internal sealed class JsonMembers
     /// <summary>The failure is retriable, because nothing is wrong with the record: a corrected program can read it.</summary>
     public static KafkaException WrongType(Type type, string problem) =>
         new(new Error(ErrorCode.InvalidConfig, "SLU2043", $"No JSON can be read as {type}, because it {problem}", IsRetriable: true));
+
+    public static KafkaException WouldLose(Type type, string member) =>
+        WrongType(type, $"would lose the value of {member}. Give that a setter, or mark it with [JsonIgnore] if it is no data.");
 
     /// <summary>True if underscores are what the application expects, so that no name needs a translation.</summary>
     public static bool WritesSnakeCase(JsonSerializerOptions options) =>
@@ -84,9 +93,11 @@ internal sealed class JsonMembers
 
     private bool IsKnownWithoutSeparators(ReadOnlySpan<byte> name)
     {
-        if (name.Length > MaxNameBytes || name[0] is (byte)'_' or (byte)'-') return false;
-        Span<char> text = stackalloc char[MaxNameBytes];
-        int length = 0;
+        int length = name.Length;
+        foreach (byte letter in name) length -= letter is (byte)'_' or (byte)'-' ? 1 : 0;
+        if (((_lengths >> length) & 1) == 0 || name.Length > MaxNameBytes || name[0] is (byte)'_' or (byte)'-') return false;
+        Span<char> text = stackalloc char[name.Length];
+        length = 0;
         foreach (char letter in text[..Encoding.UTF8.GetChars(name, text)])
         {
             if (letter is not ('_' or '-')) text[length++] = letter;

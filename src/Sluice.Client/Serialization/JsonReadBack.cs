@@ -1,201 +1,213 @@
-using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using static Sluice.Serialization.JsonUnsetMember;
+using Values = System.Collections.Generic.List<(Sluice.Serialization.JsonUnsetMember Member, object? Value)>;
 
 namespace Sluice.Serialization;
 
 /// <summary>
-/// The one rule for reading: what was written is read back, or the call throws and names the member. System.Text.Json passes over each
-/// member that has neither a public setter nor a parameter. This decides once for a type what happens to them:
-/// <list type="number">
-/// <item>A member with a setter of any visibility, or one that shows a field, is <b>stored</b> there.</item>
-/// <item>A member that depends only on what is read anyway, or on what the application ignores, is <b>computed</b> and not read.</item>
-/// <item>Any other is <b>compared</b> with its JSON once the object is complete. Only this costs time for each record.</item>
-/// </list>
+/// Reads the members of a type that have neither a public setter nor a parameter. What can't be stored is passed over, as System.Text.Json
+/// does. Reading fails only for a struct that senders refuse, or for a member that a native program has named at its start.
 /// </summary>
-[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "What was trimmed is not found, and its member is compared.")]
-internal sealed class JsonReadBack(JsonTypeInfo contract, JsonContracts contracts)
+[UnconditionalSuppressMessage("Trimming", "IL2072", Justification = SaidAtStart)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = SaidAtStart)]
+internal sealed class JsonReadBack
 {
-    private readonly JsonComparedMembers _compared = new(contract, contracts);
+    private const string SaidAtStart = "What was trimmed is not found, and the program says so at its start.";
+    private const int MaxRounds = 3; // one member may depend on another, or take its field at first
 
-    // The fields that get their values from JSON, or that the application does not want in it.
-    private readonly HashSet<FieldInfo> _settled = [];
+    private readonly JsonTypeInfo _contract;
+    private readonly JsonContracts _contracts;
+    private readonly ConditionalWeakTable<object, Values> _waiting = [];
+    private readonly FieldInfo[] _fields;
+
+    // The getters with a body whose members are read anyway. A trial must not change what they return.
+    private readonly JsonPropertyInfo[] _others;
+
+    /// <summary>This doesn't change the contract, so senders can ask what readers will do.</summary>
+    public JsonReadBack(JsonTypeInfo contract, JsonContracts contracts)
+    {
+        (_contract, _contracts, Creation) = (contract, contracts, new JsonCreation(contract));
+        IsCopied = IsClosedStruct(contract) && !contract.Properties.Any(Creation.Takes);
+        JsonPropertyInfo[] written = [.. contract.Properties.Where(static one => one is { Get: not null, AttributeProvider: MemberInfo })];
+        _fields = [.. JsonMarks.Lineage(contract.Type).SelectMany(static part => part.GetFields(JsonMarks.Declared))
+            .Where(field => field.IsPublic || contracts.SeesPrivateParts)];
+        MemberInfo[] all = [.. contract.Type.GetProperties(), .. written.Select(MemberOf)];
+        Unset = [.. written.Where(IsPassedOver).Select(property =>
+            new JsonUnsetMember(property, FindSetter(property), Array.FindAll(_fields, field => MayStore(field, property)), contracts))];
+        _others = [.. written.Where(one => !Array.Exists(Unset, unset => unset.Property == one && !(unset.IsNamed && IsCollection(one))))
+            .Where(static one => one.AttributeProvider is PropertyInfo member && JsonMarks.FindBackingField(member) is null)];
+        Unnamed = Array.FindAll(_fields, field => HoldsData(field) && !field.IsPublic && !all.Any(one => IsNamedAfter(field, one)));
+        Unshown = Array.Find(Unnamed, field => !Array.Exists(Unset, member => member.Fields.Contains(field)));
+
+        // The private fields of .NET's own types have rules that a record must not be able to break.
+        bool MayStore(FieldInfo field, JsonPropertyInfo of) => !JsonMarks.IsOfSystem(field.DeclaringType!)
+            && JsonCollections.Fits(of.PropertyType, field.FieldType)
+            && (IsNamedAfter(field, MemberOf(of)) || !(field.IsPublic || all.Any(other => Owns(other, field, IsCollection(of)))));
+
+        // A getter that is named after a collection may show only a part of it, and another getter the whole.
+        bool Owns(MemberInfo other, FieldInfo field, bool isCollection) => IsNamedAfter(field, other) && (isCollection
+            ? written.Any(one => MemberOf(one) == other && (!IsPassedOver(one) || JsonMarks.FindBackingField(other) is not null))
+            : other is not PropertyInfo { CanWrite: false } || JsonMarks.FindBackingField(other) is not null
+                || written.Any(one => MemberOf(one) == other && one.PropertyType == field.FieldType));
+    }
+
+    public JsonCreation Creation { get; }
+
+    public JsonUnsetMember[] Unset { get; }
+
+    /// <summary>True for a struct that gets all its data from here. Its sender checks that it can.</summary>
+    public bool IsCopied { get; }
+
+    /// <summary>The private fields with data that are named after no member.</summary>
+    public FieldInfo[] Unnamed { get; }
+
+    /// <summary>One of these that no member fits into, or null.</summary>
+    public FieldInfo? Unshown { get; }
+
+    /// <summary>True if it is a struct of which System.Text.Json would set no member, such as an id or a date of another library.</summary>
+    public static bool IsClosedStruct(JsonTypeInfo? contract) =>
+        contract is { Type.IsValueType: true, Kind: JsonTypeInfoKind.Object, Properties.Count: > 0 }
+        && contract.Properties.All(static property => property is { Set: null, AssociatedParameter: null });
+
+    /// <summary>True if native code hides the private parts of a class.</summary>
+    public bool IsBlind(Type part) => !_contracts.SeesPrivateParts
+        || (JsonContracts.IsNative && !Array.Exists(_fields, one => !one.IsPublic && one.DeclaringType == part));
+
+    public bool IsBlind(JsonUnsetMember member) => !member.IsCertain && IsBlind(member.Member.DeclaringType!);
+
+    /// <summary>Copies a struct as a reader would, and returns a field that is lost, or null.</summary>
+    public FieldInfo? FindLost(object value)
+    {
+        object copy = RuntimeHelpers.GetUninitializedObject(_contract.Type);
+        Values values = [.. Unset.Select(member => (member, member.Property.Get!(value)))];
+        values.RemoveAll(one => StoresAtOnce(copy, one.Member, one.Value));
+        Settle(copy, values);
+        return copy.Equals(value) ? null
+            : Array.Find(_fields, field => HoldsData(field) && !AreSame(field.GetValue(copy), field.GetValue(value)));
+    }
 
     public void Apply()
     {
-        Dictionary<string, JsonPropertyInfo> otherNames = JsonForeignAttributes.FindOtherNames(contract);
-        if (!contract.Type.IsAbstract)
+        foreach (JsonUnsetMember member in Unset)
         {
-            var creation = new JsonCreation(contract);
-            JsonPropertyInfo[] unread = [.. contract.Properties.Where(property => IsPassedOver(property) && !creation.Takes(property))];
-            if (unread.Length > 0) Decide(unread);
-            RefuseUnnamedSubtypes();
-            creation.Apply();
-            _compared.Apply();
+            bool mayFill = Unnamed is [_, ..] && IsCollection(member.Property);
+            if (member.IsCertain || member.Fields is [_, ..] || mayFill || MustMatch(member)) AddSetter(member);
         }
-        // Only a record that has such a name pays for it: the exception makes JsonReading translate it.
-        foreach (string name in otherNames.Keys)
-            AddTrap(name, () => new JsonException($"\"{name}\" of {contract.Type} must be \"{otherNames[name].Name}\" here."));
+        // 0.3.0 wrote and read the members that a data contract doesn't choose.
+        foreach (JsonPropertyInfo property in _contract.Properties.Where(one => JsonForeignAttributes.IsLeftOut(one, _contract.Type)))
+        {
+            if (property is { Set: null, AssociatedParameter: null } && FindSetter(property) is { } setter && CanRead(property))
+                property.Set = (owner, value) => setter.Invoke(owner, [value]);
+        }
+        if (Array.Exists(Unset, static member => !member.IsCertain)) _contract.OnDeserialized = Complete + _contract.OnDeserialized;
+        Creation.Apply();
     }
 
-    private static MethodInfo? FindSetter(MemberInfo member) => member is PropertyInfo property
+    private static bool IsCollection(JsonPropertyInfo property) => JsonCollections.IsCollection(property.PropertyType);
+
+    private static MemberInfo MemberOf(JsonPropertyInfo property) => (MemberInfo)property.AttributeProvider!;
+
+    /// <summary>In a struct, a field that is mutable and can be null is a cache. Anywhere, an interface is probably a service.</summary>
+    private static bool HoldsData(FieldInfo field) => field.FieldType is var type
+        && (field.IsInitOnly || !field.DeclaringType!.IsValueType || (type.IsValueType && Nullable.GetUnderlyingType(type) is null))
+        && (!type.IsInterface || JsonCollections.IsCollection(type)) && !type.IsSubclassOf(typeof(Delegate))
+        && type.Name is not ("Object" or "Lock" or "Lazy`1");
+
+    /// <summary>Other getters wait until the object is complete, because they may compute from members that come later.</summary>
+    private bool StoresAtOnce(object owner, JsonUnsetMember member, object? value)
+    {
+        if (member.IsCertain) member.Store(owner, value);
+        return member.IsCertain || ((member.IsNamed || _contract.Properties.Count == 1) && member.TryStore(owner, value));
+    }
+
+    private MethodInfo? FindSetter(JsonPropertyInfo of) => _contracts.SeesPrivateParts && of.AttributeProvider is PropertyInfo property
         ? property.SetMethod
-            ?? property.GetMethod?.GetBaseDefinition().DeclaringType!.GetProperty(member.Name, JsonMarks.Declared)?.SetMethod
+            ?? property.GetMethod?.GetBaseDefinition().DeclaringType!.GetProperty(property.Name, JsonMarks.Declared)?.SetMethod
         : null;
 
-    /// <summary>The private fields of .NET's own types have rules that a record must not be able to break.</summary>
-    private static bool MayStore(JsonPropertyInfo property, FieldInfo field) =>
-        field.DeclaringType!.Namespace?.Split('.')[0] != "System" && JsonCollections.Fits(property.PropertyType, field.FieldType);
+    private bool CanRead(JsonPropertyInfo of) => of.CustomConverter is not null || JsonCreation.CanRead(of.PropertyType, _contracts, []);
+
+    private bool MustMatch(JsonUnsetMember member) =>
+        IsBlind(member) ? member.IsAutomatic || IsCollection(member.Property) : Unshown is not null && IsCopied;
 
     private bool IsPassedOver(JsonPropertyInfo property)
     {
-        if (property is not { Get: not null, Set: null, AttributeProvider: MemberInfo member }) return false;
+        MemberInfo member = MemberOf(property);
         bool isByChoice = member is PropertyInfo { SetMethod.IsPublic: true } or FieldInfo { IsInitOnly: false }
             || member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition == JsonIgnoreCondition.WhenReading;
-        bool ignoresReadOnly = member is FieldInfo ? contract.Options.IgnoreReadOnlyFields : contract.Options.IgnoreReadOnlyProperties;
-        bool isWritten = !ignoresReadOnly || JsonCollections.IsCollection(property.PropertyType) || property.ShouldSerialize is not null
+        bool ignoresReadOnly = member is FieldInfo ? _contract.Options.IgnoreReadOnlyFields : _contract.Options.IgnoreReadOnlyProperties;
+        bool isWritten = !ignoresReadOnly || IsCollection(property) || property.ShouldSerialize is not null
             || member.IsDefined(typeof(JsonIgnoreAttribute));
-        return isWritten && !isByChoice;
+        return property.Set is null && isWritten && !isByChoice && !Creation.Takes(property);
     }
 
-    private void Decide(JsonPropertyInfo[] unread)
+    private void AddSetter(JsonUnsetMember member)
     {
-        foreach (JsonPropertyInfo property in contract.Properties.Except(unread).Where(static property => property.Get is not null))
+        JsonPropertyInfo property = member.Property;
+        (JsonTypeInfo? ofValue, bool canRead) = (_contracts.Peek(property.PropertyType), CanRead(property));
+        JsonConverter? converter = property.CustomConverter ?? ofValue?.Converter;
+        // The application's converter for a member without a setter may only write.
+        bool isSafe = canRead && property.PropertyType != typeof(object) && (member.Setter is not null
+            || converter is JsonEnumTexts || converter?.GetType().Assembly == typeof(JsonSerializer).Assembly);
+        bool isPopulated = (property.ObjectCreationHandling ?? _contract.PreferredPropertyObjectCreationHandling
+            ?? _contract.Options.PreferredObjectCreationHandling) == JsonObjectCreationHandling.Populate;
+        Lazy<JsonTypeInfo> read = new(() => JsonDetour.GetContract(_contracts.Reading, property.PropertyType, property.CustomConverter));
+        if (isSafe || property.IsExtensionData)
         {
-            if (property.AttributeProvider is MemberInfo member) _settled.UnionWith(Inspect(member).Fields);
+            property.Set = member.IsCertain ? member.Store : Take;
+            if (JsonMarks.Of(member.Member, _contract.Type).IsRequired) property.IsRequired = !property.IsExtensionData;
         }
-        List<JsonPropertyInfo> rest = [];
-        foreach (JsonPropertyInfo property in unread.OrderBy(static property => FindSetter(MemberOf(property)) is null))
+        else if (!isPopulated || property.PropertyType.IsValueType || ofValue?.Kind == JsonTypeInfoKind.None)
         {
-            if (!TryStore(property)) rest.Add(property);
+            _contract.Properties[_contract.Properties.IndexOf(property)] =
+                JsonDetour.CreateProperty(_contract, property.Name, JsonMetadataServices.JsonElementConverter, get: null, TakeJson);
         }
-        HashSet<string?> written = [.. contract.Properties.Where(static property => property.Get is not null)
-            .Select(static property => (property.AttributeProvider as MemberInfo)?.Name)];
-        foreach (MemberInfo member in contract.Type.GetProperties().Concat<MemberInfo>(contract.Type.GetFields()))
+
+        void TakeJson(object owner, JsonElement json)
         {
-            if (!written.Contains(member.Name)) _settled.UnionWith(Inspect(member).Fields);
-        }
-        foreach (JsonPropertyInfo property in rest) CompareUnlessComputed(property);
-
-        static MemberInfo MemberOf(JsonPropertyInfo property) => (MemberInfo)property.AttributeProvider!;
-    }
-
-    private bool TryStore(JsonPropertyInfo property)
-    {
-        var member = (MemberInfo)property.AttributeProvider!;
-        JsonGetter getter = Inspect(member);
-        Action<object, object?>? store = null;
-        if (contracts.SeesPrivateParts && FindSetter(member) is { } setter)
-            store = Call(setter);
-        else if (getter.Shown is { } field && !_settled.Contains(field) && MayStore(property, field))
-            store = Put(property, field);
-        else if (getter is { IsAutomatic: true, Fields.Count: 0 } && JsonCollections.IsMeantToBeFilled(property.PropertyType))
-            store = Put(property, field: null);
-        if (store is null) return false;
-        _settled.UnionWith(getter.Fields);
-        // A constant whose type can't be created, such as Currency { get; } = Currency.Euro, is right without being read.
-        if (property.PropertyType != typeof(object) && CanRead(property, [])) property.Set = store;
-        else Compare(property, store);
-        if (property.Set is not null && JsonMarks.Of(member, contract.Type).IsRequired) property.IsRequired = !property.IsExtensionData;
-        return true;
-    }
-
-    private void CompareUnlessComputed(JsonPropertyInfo property)
-    {
-        JsonGetter getter = Inspect((MemberInfo)property.AttributeProvider!);
-        FieldInfo[] hidden = [.. getter.Fields.Except(_settled)];
-        bool mayHideMore = getter.IsOpaque && (getter.IsAutomatic || JsonCollections.IsCollection(property.PropertyType));
-        if (getter.ChangesByItself || (hidden.Length == 0 && !mayHideMore)) return;
-        FieldInfo? likely = Array.FindAll(hidden, field => field.FieldType != typeof(object) && MayStore(property, field)) is [var only]
-            ? only
-            : null;
-        Compare(property, Put(property, likely));
-    }
-
-    private void Compare(JsonPropertyInfo property, Action<object, object?> store)
-    {
-        JsonObjectCreationHandling? handling = property.ObjectCreationHandling ?? contract.PreferredPropertyObjectCreationHandling
-            ?? contract.Options.PreferredObjectCreationHandling;
-        bool isPopulated = handling == JsonObjectCreationHandling.Populate && !property.PropertyType.IsValueType
-            && contracts.Peek(property.PropertyType)?.Kind != JsonTypeInfoKind.None;
-        if (property.IsExtensionData) property.Set = store;
-        else if (!isPopulated) _compared.Add(property, store);
-    }
-
-    private static Action<object, object?> Call(MethodInfo setter)
-    {
-        var invoker = MethodInvoker.Create(setter);
-        return (owner, value) => invoker.Invoke(owner, value);
-    }
-
-    /// <summary>The object's own empty collection is filled and not replaced, because it may have a comparer or listeners.</summary>
-    private Action<object, object?> Put(JsonPropertyInfo property, FieldInfo? field)
-    {
-        Func<object, object?> get = field is null ? property.Get! : field.GetValue;
-        bool keepsEmpty = field is not null && JsonCollections.IsMeantToBeFilled(field.FieldType);
-        bool isNullable = property.IsGetNullable;
-        return (owner, value) =>
-        {
-            if (value is null && (!isNullable || (field is null && get(owner) is null))) return;
-            bool fits = field is not null && (value is null || field.FieldType.IsInstanceOfType(value));
-            bool prefersRefill = !fits || (keepsEmpty && JsonCollections.IsEmpty(get(owner)));
-            if (value is IEnumerable items && prefersRefill && JsonCollections.TryRefill(get(owner), items)) return;
-            if (field is null) throw _compared.Lose(property);
             try
             {
-                field.SetValue(owner, fits ? value : JsonCollections.Copy((IEnumerable)value!, field.FieldType));
+                // A constant such as Currency { get; } = Currency.Euro must not be replaced with a copy.
+                if (json.Deserialize(read.Value) is var value && !(member.IsCertain && member.Shows(owner, value))) Take(owner, value);
             }
-            catch (MemberAccessException)
+            catch (Exception failure) when (!canRead || failure is NotSupportedException or NotImplementedException)
             {
-                throw _compared.Lose(property);
+                // The value can't be created, and is passed over.
             }
-        };
-    }
+        }
 
-    /// <summary>A subtype that has no discriminator is written whole, but read as its base class.</summary>
-    private void RefuseUnnamedSubtypes()
-    {
-        foreach (JsonDerivedType derived in contract.PolymorphismOptions?.DerivedTypes ?? [])
+        void Take(object owner, object? value)
         {
-            if (derived.TypeDiscriminator is not null || UnfitTypes.AddsNoState(derived.DerivedType, contract.Type)) continue;
-            foreach (JsonPropertyInfo added in contracts.Peek(derived.DerivedType)?.Properties.Where(one => one.Get is not null) ?? [])
-            {
-                AddTrap(added.Name, () => JsonMembers.WrongType(
-                    contract.Type, $"would lose \"{added.Name}\" of {derived.DerivedType.Name}. Give its [JsonDerivedType] a name."));
-            }
+            if (!StoresAtOnce(owner, member, value)) _waiting.GetOrCreateValue(owner).Add((member, value));
         }
     }
 
-    private void AddTrap(string name, Func<Exception> fail)
+    private void Complete(object owner)
     {
-        StringComparer comparer = JsonForeignAttributes.GetComparer(contract);
-        if (!contract.Properties.Any(property => !property.IsExtensionData && comparer.Equals(property.Name, name)))
-            contract.Properties.Add(JsonComparedMembers.CreateRaw(contract, name, (_, _) => throw fail()));
+        if (!_waiting.TryGetValue(owner, out Values? values) || !_waiting.Remove(owner)) return; // only removing takes a lock
+        Settle(owner, values);
+        if (values.Find(one => MustMatch(one.Member) && !one.Member.Shows(owner, one.Value)).Member is { } lost)
+            throw JsonMembers.WouldLose(_contract.Type, lost.Member.Name);
     }
 
-    private JsonGetter Inspect(MemberInfo member) => new(member, contract.Type, contracts.SeesPrivateParts);
-
-    private bool CanRead(JsonPropertyInfo property, HashSet<Type> seen) =>
-        property.CustomConverter is not null || CanRead(property.PropertyType, seen);
-
-    private bool CanRead(Type type, HashSet<Type> seen)
+    /// <summary>Collections come first, because a lazy sum keeps its result. Of these the longest comes last, to win its field.</summary>
+    private void Settle(object owner, Values values)
     {
-        if (!seen.Add(type)) return true;
-        if (contracts.Peek(Nullable.GetUnderlyingType(type) ?? type) is not { } part || !CanCreate(part)) return false;
-        return part.ElementType is { } item
-            ? CanRead(item, seen)
-            : part.Properties.All(member => member is { Set: null, AssociatedParameter: null } || CanRead(member, seen));
+        object?[] before = [];
+        Succeeds(() => (before = ReadOthers()) is not null);
+        for (int round = 0, stored = 1; round < MaxRounds && stored > 0; round++)
+        {
+            stored = values.OrderBy(static one => CopyItems(one.Value)?.Length ?? int.MaxValue)
+                .Count(one => !one.Member.Shows(owner, one.Value) && one.Member.TryStore(owner, one.Value, IsUnharmed));
+        }
+
+        object?[] ReadOthers() => [.. _others.Select(other => other.Get!(owner)).Select(static value => CopyItems(value) ?? value)];
+
+        bool IsUnharmed() => before is [] || before.Zip(ReadOthers(), AreSame).All(static isSame => isSame);
     }
-
-    private bool CanCreate(JsonTypeInfo part) => part switch
-    {
-        { Kind: JsonTypeInfoKind.None } or { CreateObject: not null } or { PolymorphismOptions: not null } => true,
-        { Kind: JsonTypeInfoKind.Object } => !part.Type.IsAbstract && new JsonCreation(part).IsPossible,
-        _ when contract.Options.Converters.OfType<JsonReadOnlyCollections>().Any(factory => factory.CanConvert(part.Type)) => true,
-        { Type.Name: "IReadOnlySet`1" } => false,
-        _ => part.Type.IsArray || part.Type.Namespace is "System" or "System.Collections.Generic" or "System.Collections.Immutable",
-    };
 }

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -11,9 +12,8 @@ namespace Sluice.Serialization;
 /// </summary>
 internal static class JsonSecondNames
 {
-    /// <summary>Returns a renamed member that is written only under its old name, or null.</summary>
     /// <param name="oldNames">The names that a reader of 0.3.0 knows, also those of hidden members.</param>
-    public static string? Add(JsonTypeInfo contract, HashSet<string> oldNames, JsonContracts contracts)
+    public static void Add(JsonTypeInfo contract, HashSet<string> oldNames, JsonContracts contracts)
     {
         List<(JsonPropertyInfo Property, MemberInfo Member, string Name)> renamed = [];
         foreach (JsonPropertyInfo property in contract.Properties)
@@ -21,15 +21,32 @@ internal static class JsonSecondNames
             if (property is not { Get: not null, AttributeProvider: MemberInfo member }) continue;
             if (JsonForeignAttributes.FindNewName(contract, property, member) is { } name) renamed.Add((property, member, name));
         }
-        if (renamed.Count == 0) return null;
         // A name that differs only in its case is understood as it is.
-        string? single = renamed.Find(one => oldNames.Comparer.Equals(one.Name, one.Property.Name)).Member?.Name;
         renamed.RemoveAll(one => oldNames.Comparer.Equals(one.Name, one.Property.Name));
         oldNames.UnionWith(contract.Properties.Where(static property => property.Get is not null).Select(static property => property.Name));
-        if (renamed.Count > 0 && (!TakesMoreNames(contract) || !renamed.TrueForAll(one => oldNames.Add(one.Name))))
-            return renamed[0].Member.Name;
+        if (!TakesMoreNames(contract) || !renamed.TrueForAll(one => oldNames.Add(one.Name))) return;
         foreach ((JsonPropertyInfo property, MemberInfo member, string name) in renamed) Add(contract, property, member, name, contracts);
-        return single;
+    }
+
+    /// <summary>
+    /// Lets a contract for reading pass over the old name of a member if the new one follows at once, as it does in what is written here.
+    /// Otherwise it throws, which makes <see cref="JsonReading{T}"/> translate the record.
+    /// </summary>
+    public static void Expect(JsonTypeInfo contract, Dictionary<string, JsonPropertyInfo> others)
+    {
+        foreach ((string name, JsonPropertyInfo member) in others.Where(other => !Has(other.Key)))
+        {
+            // The new name proves nothing if it is also the old name of another member.
+            bool isClear = !others.ContainsKey(member.Name) && !Has(member.Name + JsonForeignAttributes.Displaced);
+            byte[] newName = Encoding.UTF8.GetBytes(member.Name);
+            var converter = new JsonDetour(readsNull: true, read: (ref reader) => isClear && reader.TrySkip()
+                && reader is var next && next.Read() && next.TokenType == JsonTokenType.PropertyName && next.ValueTextEquals(newName)
+                ? name
+                : throw new JsonException($"\"{name}\" of {contract.Type} must be \"{member.Name}\" here."));
+            contract.Properties.Add(JsonDetour.CreateProperty(contract, name, converter, get: null, static (_, _) => { }));
+        }
+
+        bool Has(string name) => contract.Properties.Any(one => !one.IsExtensionData && others.Comparer.Equals(one.Name, name));
     }
 
     /// <summary>An old reader would refuse a further name, or pass it on as extension data after it has changed the member.</summary>
@@ -43,46 +60,13 @@ internal static class JsonSecondNames
         Type type = first.PropertyType;
         JsonConverter? own = first.CustomConverter
             ?? JsonForeignAttributes.FindEnumTexts(first, JsonMarks.Of(member, contract.Type));
-        var converter = new InForm(contracts.In(JsonForm.Renamed), type, own);
-        JsonPropertyInfo second = JsonMetadataServices.CreatePropertyInfo(contract.Options, new JsonPropertyInfoValues<object>
-        {
-            IsProperty = true,
-            IsPublic = true,
-            DeclaringType = contract.Type,
-            PropertyName = $"<{name}>",
-            JsonPropertyName = name,
-            Converter = converter,
-            PropertyTypeInfo = JsonMetadataServices.CreateValueInfo<object>(contract.Options, converter),
-            Getter = first.Get,
-        });
+        var converter = JsonDetour.To(() => JsonDetour.GetContract(contracts.In(JsonForm.Renamed).Whole, type, own));
+        JsonPropertyInfo second = JsonDetour.CreateProperty(contract, name, converter, first.Get, set: null);
         // The declared type may hide the member later.
         second.ShouldSerialize = (owner, value) => first.Get is not null && first.ShouldSerialize?.Invoke(owner, value) != false;
         contract.Properties.Insert(contract.Properties.IndexOf(first) + 1, second);
         bool hasMembers = type == typeof(object) || contracts.Peek(type)?.Kind != JsonTypeInfoKind.None;
         if (hasMembers && first is { CustomConverter: null, NumberHandling: null })
-            first.CustomConverter = new InForm(contracts.In(JsonForm.Filtered), type, own: null);
-    }
-
-    /// <summary>It takes any object, because a program that is compiled ahead of time can't make new generic types.</summary>
-    private sealed class InForm(JsonContracts form, Type type, JsonConverter? own) : JsonConverter<object>
-    {
-        private JsonTypeInfo? _contract;
-
-        public override bool CanConvert(Type typeToConvert) => typeToConvert == type || typeToConvert == typeof(object);
-
-        public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            throw new NotSupportedException("Reading has contracts of its own.");
-
-        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
-            JsonSerializer.Serialize(writer, value, _contract ??= CreateContract());
-
-        private JsonTypeInfo CreateContract()
-        {
-            if (own is null) return form.Whole.GetTypeInfo(type);
-            var options = new JsonSerializerOptions(form.Whole);
-            options.Converters.Insert(0, own);
-            options.MakeReadOnly();
-            return options.GetTypeInfo(type);
-        }
+            first.CustomConverter = JsonDetour.To(() => contracts.In(JsonForm.Filtered).Whole.GetTypeInfo(type));
     }
 }

@@ -7,10 +7,13 @@ using System.Text.Json.Serialization.Metadata;
 namespace Sluice.Serialization;
 
 /// <summary>Creates a JSON serde for every type that the options know, and keeps it. Several threads can use it at once.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = OnlyWithReflection)]
+[UnconditionalSuppressMessage("AOT", "IL3050", Justification = OnlyWithReflection)]
 internal sealed class JsonSerdes
 {
     private const string OnlyWithReflection =
         "Without reflection, the options contain no types, and Get says what to do. An app that turns reflection on accepts its limits.";
+    private const string KeepAdvice = "Or put [DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(TheType))] on Main.";
 
     private readonly ConcurrentDictionary<Type, object> _serdes = new();
     private readonly Lazy<JsonContracts> _contracts;
@@ -18,12 +21,8 @@ internal sealed class JsonSerdes
     private JsonSerdes(JsonSerializerOptions options) => _contracts = new(() => new JsonContracts(options, withFields: true));
 
     /// <summary>Writes JSON with the web defaults. Finds the properties of types by reflection if the app allows that.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = OnlyWithReflection)]
-    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = OnlyWithReflection)]
     public static JsonSerdes CreateDefault() => new(JsonSerializerOptions.Web);
 
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = OnlyWithReflection)]
-    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = OnlyWithReflection)]
     public static JsonSerdes From(JsonSerializerOptions options)
     {
         if (options.TypeInfoResolver is null && !JsonSerializer.IsReflectionEnabledByDefault)
@@ -72,7 +71,12 @@ internal sealed class JsonSerdes
     {
         contracts.ThrowIfUnfit(typeof(T));
         contracts = contracts.For(typeof(T));
-        contracts.Whole.TryGetTypeInfo(typeof(T), out JsonTypeInfo? type);
-        return new JsonSerde<T>((JsonTypeInfo<T>?)type ?? throw JsonContracts.Unknown(typeof(T)), contracts, findSerde, mayIndent, form);
+        // Without marks, all forms are the same. That of values will be needed anyway.
+        JsonContracts first = JsonMarks.AreOn(typeof(T)) ? contracts : contracts.In(form);
+        if (!first.Whole.TryGetTypeInfo(typeof(T), out JsonTypeInfo? type)) throw JsonContracts.Unknown(typeof(T));
+        // A program that has passed its tests with the JIT must hear this even if it has no logger, or uses only the serde.
+        if (JsonContracts.IsNative && new JsonLosses(contracts, JsonForm.Filtered).Describe(typeof(T)) is { } problems)
+            Console.Error.WriteLine($"SLU2046 With Native AOT, {typeof(T)} may not be read as it is with the JIT. {problems} {KeepAdvice}");
+        return new JsonSerde<T>((JsonTypeInfo<T>)type, contracts, findSerde, mayIndent, form);
     }
 }

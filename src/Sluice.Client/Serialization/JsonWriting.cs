@@ -41,7 +41,8 @@ internal sealed class JsonWriting<T> : ISerializer<T>
         _written = type.SerializeHandler is not null && contracts?.ChangesNothing(type) == true
             ? (JsonTypeInfo<T>)contracts.Given.GetTypeInfo(_declared)
             : type;
-        if (_declared == typeof(object) || contracts?.IsOpen(_declared) == true) _subtypes = contracts;
+        bool isOpenClass = !_declared.IsSealed && type is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
+        if (isOpenClass || _declared == typeof(object) || contracts?.IsOpen(_declared) == true) _subtypes = contracts;
         _findOwnSerde = actual =>
         {
             if (findSerde?.Invoke(actual) is { } own) return own;

@@ -79,6 +79,9 @@ internal static class UnfitTypes
         && (Array.Exists(type.GetFields(Public | BindingFlags.NonPublic), static field => !field.FieldType.IsSubclassOf(typeof(Delegate)))
             || HasState(type.BaseType));
 
+    public static bool MayHaveFields(Type type) =>
+        (!type.IsEnum && type.GetFields(Public) is not []) || type.IsDefined(typeof(JsonDerivedTypeAttribute), inherit: false);
+
     /// <summary>True if a subclass only computes what it adds. A program that is compiled ahead of time may not see all fields.</summary>
     public static bool AddsNoState(Type? derived, Type ancestor) => derived == ancestor
         || (RuntimeFeature.IsDynamicCodeSupported && derived?.GetFields(Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly) is []

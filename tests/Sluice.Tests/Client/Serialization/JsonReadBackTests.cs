@@ -55,16 +55,17 @@ public sealed partial class JsonReadBackTests
     public void A_constant_that_cannot_be_created_stays_what_it_is() => Assert.Same(Unit.Piece, RoundTrip(new Counted(), false).Unit);
 
     [Fact]
-    public void A_value_that_would_be_lost_is_named_and_is_not_the_fault_of_the_record()
+    public void A_struct_that_would_be_lost_is_refused_by_the_sender_and_is_not_the_fault_of_a_record()
     {
         Assert.Equal(0, RoundTrip(new Cents(0), false).Euros);
-        var refusal = Assert.Throws<KafkaException>(() => RoundTrip(new List<Cents> { new(250) }, false));
+        Assert.Throws<InvalidOperationException>(static () => SerdeRegistry.Default.Get<List<Cents>>().Serialize([new(250)]));
+        var refusal = Assert.Throws<KafkaException>(static () => Read<List<Cents>>("""[{"euros":2.5}]"""));
         Assert.Contains("Euros", refusal.Message, StringComparison.Ordinal);
         Assert.True(refusal.IsRetriable);
-        refusal = Assert.Throws<KafkaException>(() => RoundTrip<Pet>(new Dog("pug"), false));
-        Assert.Contains("breed", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("seed", Assert.Throws<KafkaException>(() => RoundTrip(new Seeded(1), false)).Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_class_that_writes_all_its_fields_needs_no_constructor() => Assert.Equal(2, RoundTrip(new Seeded(1), false).Next);
 
     [Fact]
     public void Options_that_ignore_read_only_properties_still_write_collections_and_so_read_them() => Assert.Equal(
@@ -192,11 +193,6 @@ public sealed partial class JsonReadBackTests
     {
         public decimal Euros => cents / 100m;
     }
-
-    [JsonDerivedType(typeof(Dog))]
-    internal record Pet;
-
-    internal sealed record Dog(string Breed) : Pet;
 
     internal sealed class Seeded(int seed)
     {

@@ -7,23 +7,23 @@ using Xunit;
 
 namespace Sluice.Tests.Client.Serialization;
 
-/// <summary>Each of the <see cref="JsonShapes"/> has the bytes of System.Text.Json, and is read back or names its member.</summary>
+/// <summary>Each of the <see cref="JsonShapes"/> has the bytes of System.Text.Json, and is read back unless its value is out of reach.</summary>
 [Trait("Category", "Slow")]
 public sealed class JsonShapesTests
 {
     private static readonly JsonSerializerOptions Plain = new(JsonSerializerOptions.Web) { IncludeFields = true };
 
     [Fact]
-    public void With_reflection_only_a_value_within_a_private_array_may_be_refused() =>
+    public void With_reflection_only_a_value_within_a_private_array_may_be_lost() =>
         Check(JsonSerializerOptions.Web, seesPrivateParts: true, mayRefuse: IsOverHolder, applies: static (_, _) => true);
 
     [Fact]
     public void With_source_generation_the_same_holds() =>
         Check(CreateGenerated(), seesPrivateParts: true, mayRefuse: IsOverHolder, applies: static (_, isGenerated) => isGenerated);
 
-    /// <summary>Without IL, a getter with a body that returns no collection can't be told from a computed one.</summary>
+    /// <summary>Without its fields, a getter with a body that returns no collection can't be told from a computed one.</summary>
     [Fact]
-    public void Without_IL_and_private_members_nothing_that_can_be_seen_is_lost_in_silence() => Check(
+    public void Without_private_members_nothing_that_can_be_seen_is_lost_in_silence() => Check(
         CreateGenerated(),
         seesPrivateParts: false,
         mayRefuse: static name => name[..4] is not ("Sett" or "Init"),
@@ -53,12 +53,17 @@ public sealed class JsonShapesTests
             }
             catch (Exception failure)
             {
-                bool namesMember = failure is KafkaException && failure.Message.Contains("value of Value.", StringComparison.Ordinal);
-                if (!namesMember || !mayRefuse(name)) problems.Add($"{name} in {type.Name}: {failure.Message}");
+                bool isNamed = failure.Message.Contains("value of Value.", StringComparison.Ordinal)
+                    || failure.Message.Contains("field _all", StringComparison.Ordinal);
+                if (!mayRefuse(name) || !(isNamed || IsWarnedOf(contracts, type)))
+                    problems.Add($"{name} in {type.Name}: {failure.Message}");
             }
         }
         Assert.True(problems.Count == 0 && shapes.Count > 40, string.Join('\n', problems));
     }
+
+    private static bool IsWarnedOf(JsonContracts contracts, Type type) =>
+        new JsonLosses(contracts, JsonForm.Newtonsoft).Describe(type)?.Contains("OverHolder", StringComparison.Ordinal) == true;
 
     private static void RoundTrip<T>(JsonContracts contracts, T sample)
     {

@@ -33,14 +33,6 @@ public sealed class UsualEventsTests
     [Fact]
     public void A_generic_envelope_is_read_back() => Check(new Envelope<Captured>(new(1, 2)) { Tags = { ["a"] = ["b"] } });
 
-    [Fact]
-    public void A_text_of_private_lines_is_named_as_lost()
-    {
-        var report = new Report();
-        report.Add("a");
-        Assert.Contains("Text", Assert.Throws<KafkaException>(() => Check(report)).Message, StringComparison.Ordinal);
-    }
-
     private static void Check<T>(T value)
     {
         ISerde<T> serde = SerdeRegistry.Default.Get<T>();
@@ -130,14 +122,5 @@ public sealed class UsualEventsTests
         public string Type { get; } = typeof(T).Name;
 
         public IDictionary<string, List<string>> Tags { get; } = new Dictionary<string, List<string>>();
-    }
-
-    internal sealed class Report
-    {
-        private readonly List<string> _lines = [];
-
-        public string Text => string.Join(Environment.NewLine, _lines);
-
-        public void Add(string line) => _lines.Add(line);
     }
 }

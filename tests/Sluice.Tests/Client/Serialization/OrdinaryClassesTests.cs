@@ -1,0 +1,145 @@
+using System.Text;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using Xunit;
+
+namespace Sluice.Tests.Client.Serialization;
+
+/// <summary>
+/// Compares with ordinary-classes.tsv. It has a row for each of the <see cref="OrdinaryClasses"/>: its name, what 0.3.0 wrote and what it
+/// read from that, and the same for 0.4.0. "whole" stands for a value that equals the sample in all its public properties.
+/// </summary>
+public sealed class OrdinaryClassesTests
+{
+    private static readonly string[] Refused = ["Keyed.ObjectId", "List.ObjectId", "Keyed.Instant", "Keyed.LocalDate", "Keyed.Cents"];
+
+    /// <summary>What the sender's warning names, for each class that is sent but not read back whole.</summary>
+    private static readonly Dictionary<string, string> Warned = new()
+    {
+        ["Order"] = "Order.DomainEvents",
+        ["Aggregate"] = "_uncommitted",
+        ["Account"] = "_cents",
+        ["Scaled"] = "_cents",
+        ["WithParts"] = "WithParts.Parts",
+        ["Envelope"] = "Envelope.Body",
+        ["Raising"] = "Raising.Notices",
+        ["Pet"] = "Dog",
+        ["Refund"] = "Refund.Note",
+        ["Ticket"] = "Ticket.Id",
+        ["Audited"] = "Audited.User",
+    };
+
+    private static readonly List<Row> Rows = Table.Load();
+
+    [Fact]
+    public void The_bytes_stay_unless_members_were_dropped_in_silence()
+    {
+        Assert.True(Rows.Count > 40);
+        Assert.All(Rows.ExceptBy(Refused, static row => row.Name), static row =>
+            Assert.Equal(row.Releases[row.Name is "Invoice" or "Receipt" ? 0 : 1].Written, row.Write()));
+    }
+
+    [Fact]
+    public void What_a_release_read_is_read_again() => Assert.All(Rows, static row =>
+    {
+        foreach ((string written, string read) in row.Releases)
+        {
+            // 0.3.0 read these as zero, and published what Newtonsoft.Json ignores.
+            if (read is "fails" or "-" || row.Name is "Keyed.LocalDate" or "Keyed.Cents") continue;
+            string now = row.Read(written);
+            if (read == "whole" && row.Name != "Snake") Assert.Equal("whole", now);
+        }
+    });
+
+    [Fact]
+    public void A_value_is_read_back_whole_unless_its_sender_is_refused_or_warned() => Assert.All(Rows, static row =>
+    {
+        if (Refused.Contains(row.Name))
+            Assert.StartsWith("SLU2040", Assert.Throws<InvalidOperationException>(row.Write).Message, StringComparison.Ordinal);
+        else if (Warned.TryGetValue(row.Name, out string? part))
+            Assert.Contains(part, row.Warning, StringComparison.Ordinal);
+        else if (row.Name is not ("Snake" or "Masked" or "Doubled")) // two ignore a member, and one only seems to show its field
+            Assert.Equal("whole", row.Read(row.Write()));
+    });
+
+    [Theory]
+    [InlineData("Plain", "Placed", "Basket", "Priced", "Renamed", "Contact", "Masked", "Keyed.WrappedId", "Stay", "Invoice")]
+    public void Classes_that_lose_nothing_get_no_warning(params string[] names) =>
+        Assert.All(names, static name => Assert.Empty(Find(name).Warning));
+
+    [Fact]
+    public void A_field_that_was_tried_in_vain_gets_its_value_back()
+    {
+        Assert.Equal("""{"items":[]}""", Find("Doubled").Read("""{"items":[2]}"""));
+        Assert.Equal("""{"euros":0}""", Find("Scaled").Read("""{"euros":2.5}"""));
+        Assert.Equal("whole", Find("Oddly").Read("""{"total":7,"price":2,"count":1}"""));
+    }
+
+    [Fact]
+    public void A_filter_that_has_changed_its_mind_takes_nothing_from_the_collection()
+    {
+        Assert.Equal("whole", Find("Filtered").Read("""{"all":[1,2],"even":[]}"""));
+        Assert.Equal("""{"lines":[1],"allLines":[1]}""", Find("SoftDeleted").Read("""{"lines":[1],"allLines":[]}"""));
+    }
+
+    [Fact]
+    public void An_old_name_is_passed_over_only_if_the_new_one_has_the_value()
+    {
+        Row payment = Find("Payment");
+        Assert.Equal("whole", payment.Read("""{"id":1,"amount":null,"amt":9.5,"items":[{"name":"b"}],"all":[{"n":"a"}]}"""));
+        Assert.Equal("whole", payment.Read("""{"amount":9.5,"id":1,"all":[{"name":"a"}]}"""));
+        Assert.Equal("whole", payment.Read("""{"amt":9.5,"amount":1,"id":1,"items":[{"name":"a"}]}"""));
+    }
+
+    private static Row Find(string name) => Rows.Single(row => row.Name == name);
+
+    private sealed record Row(
+        string Name, (string Written, string Read)[] Releases, Func<string> Write, Func<string, string> Read, string Warning)
+    {
+        public override string ToString() => Name;
+    }
+
+    private sealed class Table : OrdinaryClasses.IRows, ILogger
+    {
+        private readonly Dictionary<string, string[]> _recorded = File
+            .ReadLines(Path.Combine(Repository.Root, "tests/Sluice.Tests/Client/Serialization/ordinary-classes.tsv"))
+            .Select(static line => line.Split('\t')).ToDictionary(static cells => cells[0]);
+
+        private readonly List<Row> _rows = [];
+        private string _warning = "";
+
+        public static List<Row> Load()
+        {
+            var table = new Table();
+            OrdinaryClasses.AddTo(table);
+            return table._rows;
+        }
+
+        public void Add<T>(T sample)
+        {
+            string name = typeof(T).Name.Split('`')[0] + string.Concat(typeof(T).GenericTypeArguments.Select(static of => $".{of.Name}"));
+            string[] cells = _recorded[name];
+            ISerde<T> serde = new SerdeRegistry().Get<T>();
+            _warning = "";
+            new SerdeRegistry().CreateSerializer<T>(MessageComponentType.Value, this);
+            _rows.Add(new(name, [(cells[1], cells[2]), (cells[3], cells[4])], Write, Read, _warning));
+
+            string Write() => Encoding.UTF8.GetString(serde.Serialize(sample));
+
+            string Read(string json) =>
+                Show(serde.Deserialize(Encoding.UTF8.GetBytes(json))) is var read && read == Show(sample) ? "whole" : read;
+        }
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            if (eventId.Id == 2045) _warning = formatter(state, exception);
+        }
+
+        private static string Show(object? value) => JsonSerializer.Serialize(value, JsonSerializerOptions.Web);
+    }
+}
