@@ -162,6 +162,10 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             result.Refuse(batch.Error, ReusedSequences);
             result.LogStartOffset = -1;
         }
+        else if (batch.IsDuplicate && batch.Header.IsTransactional && MayLackMarker(outcome))
+        {
+            result.Refuse(ErrorCode.NotLeaderOrFollower);
+        }
         else if (batch.Error != ErrorCode.None)
         {
             // The guard has ended since the coordinator responded. When the producer tries again, the coordinator is asked again.
@@ -220,6 +224,13 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
 
     /// <inheritdoc/>
     public void Read(ref WireReader reader, short version) => throw new NotSupportedException("A produce operation only writes responses.");
+
+    /// <summary>
+    /// A leader that has been replaced doesn't know that the transaction of a batch has ended, and no follower has to confirm a duplicate.
+    /// Only the old protocol uses an epoch for several transactions.
+    /// </summary>
+    private bool MayLackMarker(in AppendOutcome outcome) => !outcome.HasLease && outcome.Leader!.InSync.Committed.Length > 1
+        && Context.ApiVersion < ProduceVerification.FirstVersionThatAdds;
 
     /// <summary>
     /// A leader without its lease may have been replaced. Followers that read the object store are always a round behind, which each

@@ -10,8 +10,9 @@ namespace Sluice.Server.Produce;
 /// </summary>
 internal static class ProduceVerification
 {
+    public const short FirstVersionThatAdds = 12;
+
     private const short FirstVersionWithAbortable = 11;
-    private const short FirstVersionThatAdds = 12;
 
     /// <summary>
     /// Refuses the batches that are not part of the transaction. Then calls <paramref name="stage"/>, now or later on the loop.

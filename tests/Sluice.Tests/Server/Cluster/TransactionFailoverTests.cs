@@ -35,6 +35,25 @@ public sealed class TransactionFailoverTests
     }
 
     [Fact]
+    public void A_leader_that_may_have_missed_an_abort_acknowledges_no_duplicate()
+    {
+        SteppedClient admin = _cluster.Members[0].Connect();
+        admin.CreateTopic("t", 1, replicas: 3);
+        admin.CreateTransactionTopic();
+        Pass(2000);
+        SteppedClient coordinator = LeaderOf(InternalTopics.Transactions, 0).Connect();
+        SteppedMember leader = LeaderOf("t", 0);
+        SteppedClient client = leader.Connect();
+        TransactionRequests producer = coordinator.InitTransactions();
+        Assert.Equal([ErrorCode.None], coordinator.Ask(producer.Add("t", 0)));
+        for (int i = 0; i < 2; i++) Assert.Equal(ErrorCode.None, client.Ask(producer.Produce("t", 0, 0, "a"), version: 11));
+
+        leader.Broker!.View.Standing.SetLeaseEnd(default);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, client.Ask(producer.Produce("t", 0, 0, "b"), version: 11));
+    }
+
+    [Fact]
     public void A_marker_that_waits_for_a_sick_leader_goes_to_its_successor_within_seconds()
     {
         SteppedClient admin = _cluster.Members[0].Connect();
