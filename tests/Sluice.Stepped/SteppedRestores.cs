@@ -1,3 +1,4 @@
+using Sluice.Metadata.Images;
 using Sluice.Metadata.Keeping;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
@@ -15,6 +16,24 @@ internal static class SteppedRestores
 
     public static DeleteTopicsRequest RestoreOf(Uuid id, string name, bool acceptsLoss = false) =>
         new() { RestoreId = id, RestoreName = name, AcceptsLoss = acceptsLoss, TimeoutMs = TimeoutMs };
+
+    public static DeleteTopicsRequest HoldOf(Uuid id, HoldScope scope, long token = 0) =>
+        new() { HeldId = id, HoldScope = (sbyte)scope, HoldToken = token, TimeoutMs = TimeoutMs };
+
+    public static DeleteTopicsRequest ReplacementOf(Uuid id, string name, Uuid heldId, long token, int partitions = 1) => new()
+    {
+        RestoreId = id, RestoreName = name, HeldId = heldId, HoldToken = token, HeldPartitions = partitions, TimeoutMs = TimeoutMs,
+    };
+
+    public static DescribeProducersRequest HeldEndOf(string topic, long token) =>
+        new() { Topics = [new() { Name = topic, PartitionIndexes = [0] }], HoldToken = token };
+
+    /// <summary>Returns the token.</summary>
+    public static long Hold(this SteppedClient client, Uuid id, HoldScope scope, long token = 0) =>
+        client.Call(HoldOf(id, scope, token)).HoldToken;
+
+    public static long FindHeldEnd(this SteppedClient client, string topic, long token) =>
+        client.Call<DescribeProducersResponse>(ApiKey.DescribeProducers, 0, HeldEndOf(topic, token)).Topics[0].Partitions[0].HeldEnd;
 
     public static ErrorCode TryRestore(this SteppedClient client, Uuid id, string name, bool acceptsLoss = false) =>
         client.Ask(RestoreOf(id, name, acceptsLoss));

@@ -20,7 +20,10 @@ internal static class KeptOffsets
     public static string? FindHome(Uuid topicId, IClusterView cluster) =>
         cluster.FindTopic(topicId)?.Name ?? (cluster.FindKeptTopic(topicId) is null ? null : ParkingNameOf(topicId));
 
-    /// <summary>Finds the latest offset of a partition under any name. Returns that name, or null.</summary>
+    /// <summary>
+    /// Finds the latest offset of a partition under any name. Returns that name, or null. Parking removes the offset from its other name,
+    /// so one that is not parked was committed later. Commit times would be those of different coordinators' clocks.
+    /// </summary>
     public static string? FindLatest(GroupOffsets offsets, Uuid topicId, int partition, out CommittedOffset latest)
     {
         string? name = null;
@@ -28,9 +31,11 @@ internal static class KeptOffsets
         foreach (TopicOffsets topic in offsets.Topics)
         {
             if (!topic.TryFind(partition, out CommittedOffset offset) || offset.TopicId != topicId) continue;
-            if (name is null || offset.CommitTimestampMs > latest.CommitTimestampMs) (name, latest) = (topic.Topic, offset);
+            if (name is null || Rank(topic.Topic, offset).CompareTo(Rank(name, latest)) > 0) (name, latest) = (topic.Topic, offset);
         }
         return name;
+
+        static (bool, long) Rank(string topic, CommittedOffset offset) => (!IsParked(topic, in offset), offset.Offset);
     }
 
     /// <summary>Moves an offset towards its home. Returns false if it is not there yet, so that the caller must try again.</summary>

@@ -37,20 +37,28 @@ internal sealed class OffsetLookup(
         return topics;
     }
 
+    /// <summary>True if a client that doesn't know UNSTABLE_OFFSET_COMMIT asks for offsets that are about to be replaced.</summary>
+    public bool MustWaitFor(OffsetFetchRequestGroupTopic topic) =>
+        !requireStable && Find(topic) is { HoldsPositions: true } info && allowsTopic?.Invoke(info.Name) != false;
+
     /// <summary>Returns the offsets of some partitions of a topic.</summary>
     public OffsetFetchResponseGroupTopic Fetch(OffsetFetchRequestGroupTopic topic)
     {
-        TopicInfo? info = hasTopicIds ? cluster.FindTopic(topic.TopicId) : cluster.FindTopic(topic.Name);
+        TopicInfo? info = Find(topic);
         bool isDenied = (hasTopicIds ? info?.Name : topic.Name) is { } name && allowsTopic?.Invoke(name) == false;
         var partitions = new List<OffsetFetchResponseGroupTopicPartition>(topic.PartitionIndexes.Count);
         foreach (int partition in topic.PartitionIndexes)
         {
             partitions.Add(isDenied ? None(partition, ErrorCode.TopicAuthorizationFailed)
+                : info is { HoldsPositions: true } && requireStable ? None(partition, ErrorCode.UnstableOffsetCommit)
                 : info is not null ? Fetch(info, partition)
                 : None(partition, hasTopicIds ? ErrorCode.UnknownTopicId : ErrorCode.None));
         }
         return new() { Name = topic.Name, TopicId = topic.TopicId, Partitions = partitions };
     }
+
+    private TopicInfo? Find(OffsetFetchRequestGroupTopic topic) =>
+        hasTopicIds ? cluster.FindTopic(topic.TopicId) : cluster.FindTopic(topic.Name);
 
     private OffsetFetchResponseGroupTopicPartition Fetch(TopicInfo topic, int partition)
     {

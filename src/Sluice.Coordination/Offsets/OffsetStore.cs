@@ -88,7 +88,8 @@ public sealed class OffsetStore
         {
             var lookup = new OffsetLookup(
                 this, request.GroupId, to.Version >= FirstVersionWithTopicIds, requireStable, decision.Cluster, to.AllowsTopic);
-            response.Topics = request.Topics?.ConvertAll(lookup.Fetch) ?? lookup.FetchAll();
+            if (request.Topics?.Exists(lookup.MustWaitFor) == true) response.ErrorCode = (short)ErrorCode.CoordinatorLoadInProgress;
+            else response.Topics = request.Topics?.ConvertAll(lookup.Fetch) ?? lookup.FetchAll();
         }
         decision.Respond(to, response);
     }

@@ -15,6 +15,12 @@ public sealed record TopicInfo(Uuid Id, string Name, int PartitionCount, Func<in
     /// <summary>True if the topic was deleted and restored, so that offsets of it may still be stored under other names.</summary>
     internal bool IsRestored { get; init; }
 
+    /// <summary>True while a restored topic is about to replace it, so that consumers must wait for the offsets in that one.</summary>
+    internal bool HoldsPositions { get; init; }
+
+    /// <summary>True while its open transactions must end, and no others may begin.</summary>
+    internal bool HoldsTransactions { get; init; }
+
     /// <summary>The hash of all this, once a group has needed it.</summary>
     internal StrongBox<ulong>? Hash { get; set; }
 }

@@ -13,9 +13,6 @@ public sealed class TransactionEnd(string id, TransactionMarker marker, IReadOnl
 
     public IReadOnlyList<TopicPartition> Partitions => partitions;
 
-    /// <summary>When the transaction began, in milliseconds since 1970.</summary>
-    internal long BeganAtMs { get; init; }
-
     internal bool IsStarted { get; set; }
 
     internal bool IsWritten { get; set; }

@@ -45,6 +45,10 @@ public sealed partial class TransactionShard
         TransactionState state = transaction.State;
         TopicPartition[] added = [.. partitions.Where(partition => !state.Has(partition)).Distinct()];
         if (added.Length == 0 && state.IsOngoing) return ErrorCode.None;
+
+        // A transaction that has begun in one held topic may need all others to end.
+        if (HasHeldTopic(added, decision.Cluster) && !(state.IsOngoing && HasHeldTopic(state.Partitions, decision.Cluster)))
+            return ErrorCode.ConcurrentTransactions;
         if (!Memory.AdmitsPartitions(transaction.Owner, added.Length)) return RefuseForMemory(id, transaction.Owner, decision);
 
         TransactionState ongoing = state.IsOngoing

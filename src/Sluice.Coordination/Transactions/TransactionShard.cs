@@ -44,9 +44,7 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
             if (transaction is null) _transactions.Add(id, transaction = new Transaction(id, state));
             transaction.State = state;
             if (state.Status is TransactionStatus.Empty or TransactionStatus.Ongoing) transaction.AwaitsSuccessor = false;
-            transaction.End = state.IsEnding
-                ? new(id, new(state.Producer, state.IsCommit, state.Version), state.Partitions) { BeganAtMs = state.StartedMs }
-                : null;
+            transaction.End = state.IsEnding ? new(id, new(state.Producer, state.IsCommit, state.Version), state.Partitions) : null;
             _counted?.Add(transaction);
         }
         else if (transaction is not null)
@@ -94,6 +92,15 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
 
     private static CoordinatorRecord RecordOf(string id, short version, TransactionLogValue? value) =>
         new(TransactionLogKey.RecordType, new TransactionLogKey { TransactionalId = id }, version, value);
+
+    private static bool HasHeldTopic(IReadOnlyList<TopicPartition> partitions, IClusterView cluster)
+    {
+        for (int i = 0; i < partitions.Count; i++)
+        {
+            if (cluster.FindTopic(partitions[i].Topic) is { HoldsTransactions: true }) return true;
+        }
+        return false;
+    }
 
     /// <summary>Returns the first check after a period has ended. Kafka checks in intervals, too.</summary>
     private static Instant CheckAfter(long startMs, int periodMs, int intervalMs, Decision decision)

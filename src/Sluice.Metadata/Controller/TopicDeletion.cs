@@ -68,6 +68,7 @@ internal static class TopicDeletion
                 ErrorCode.PolicyViolation,
                 $"The topic {topic.Name} is protected from deletion. To delete it, first set {KeepingRules.ProtectionSetting}=false.");
         }
+        if (KeepingRules.CheckDeletion(view, topic.Name) is { IsFailure: true } needed) return needed;
         if (quota?.Invoke(topic.Partitions.Length) == false) return new(ErrorCode.ThrottlingQuotaExceeded);
         into.Add(MetadataRecord.V0(new RemoveTopicRecord { TopicId = topic.Id }));
         return ApiError.None;

@@ -21,7 +21,7 @@ public static class ImageWriter
         .Concat(ProducerIds(image.ProducerIds))
         .Concat(Security(image))
         .Concat(image.DeletedTieredTopics.Write())
-        .Concat(image.KeptTopics.ById.Values.Select(KeptTopicRecords.Write));
+        .Concat(KeptTopicRecords.Write(image.KeptTopics));
 
     private static IEnumerable<MetadataRecord> Features(FeaturesImage features)
     {

@@ -37,6 +37,20 @@ internal sealed record KeptPartition(
         return assigned == directory || assigned == ReplicaDirectories.Unassigned || assigned == ReplicaDirectories.Migrating;
     }
 
+    /// <summary>
+    /// Returns true if a sealed log has all that its replica had at this deletion. A restore removes the seal before the log changes. So
+    /// a seal from an earlier deletion says that the replica has not run since, and still has the log with which it was restored.
+    /// </summary>
+    /// <param name="brokerId">The broker with the log.</param>
+    /// <param name="directory">Its log directory.</param>
+    /// <param name="sealedEpoch">The leader epoch of the deletion at which the log was sealed as intact, or −1.</param>
+    /// <param name="endOffset">The end of the log.</param>
+    public bool IsIntact(int brokerId, Uuid directory, int sealedEpoch, long endOffset)
+    {
+        if (sealedEpoch == LeaderEpoch) return true;
+        return sealedEpoch >= 0 && sealedEpoch < LeaderEpoch && endOffset == RestoredEnd && MayBeIn(brokerId, directory);
+    }
+
     private static ImmutableArray<int> FindInSync(PartitionImage state, FeaturesImage features)
     {
         if (state.Replicas.Length == 1) return state.Replicas;

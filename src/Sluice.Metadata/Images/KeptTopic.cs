@@ -29,6 +29,9 @@ internal sealed record KeptTopic
     /// </summary>
     public ImmutableSortedDictionary<long, short> Markers { get; init; } = ImmutableSortedDictionary<long, short>.Empty;
 
+    /// <summary>True if each transaction that is open in one of its logs has its marker, so that later ones need not be stored.</summary>
+    public bool HasAllMarkers { get; init; }
+
     /// <summary>Tells the deletions of one topic apart.</summary>
     public int Epoch => Partitions.IsEmpty ? 0 : Partitions[0].LeaderEpoch;
 

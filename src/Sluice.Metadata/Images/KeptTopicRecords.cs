@@ -31,11 +31,22 @@ internal static class KeptTopicRecords
             if (image.Find(marker.TopicId) is { } topic)
                 image = image.With(topic with { Markers = topic.Markers.SetItem(marker.ProducerId, marker.CommittedEpoch) });
         }
+        foreach (Uuid id in record.TopicsWithAllMarkers ?? [])
+        {
+            if (image.Find(id) is { } topic) image = image.With(topic with { HasAllMarkers = true });
+        }
+        foreach (NoOpRecordHold hold in record.Holds ?? []) image = image.WithHold(hold.TopicId, new(hold.Token, (HoldScope)hold.Scope));
         return image;
     }
 
-    /// <summary>Returns the record of a topic in a snapshot.</summary>
-    public static MetadataRecord Write(KeptTopic topic)
+    /// <summary>Returns the records for a snapshot.</summary>
+    public static IEnumerable<MetadataRecord> Write(KeptTopicsImage image) =>
+        image.ById.Values.Select(Write).Concat(image.Holds.Select(static held => Write(held.Key, held.Value)));
+
+    public static MetadataRecord Write(Uuid id, TopicHold hold) =>
+        MetadataRecord.V0(new NoOpRecord { Holds = [new() { TopicId = id, Token = hold.Token, Scope = (sbyte)hold.Scope }] });
+
+    private static MetadataRecord Write(KeptTopic topic)
     {
         var stored = new NoOpRecordKeptTopic
         {
@@ -50,7 +61,12 @@ internal static class KeptTopicRecords
         };
         IEnumerable<NoOpRecordKeptMarker> markers = topic.Markers.Select(
             marker => new NoOpRecordKeptMarker { TopicId = topic.Id, ProducerId = marker.Key, CommittedEpoch = marker.Value });
-        return MetadataRecord.V0(new NoOpRecord { KeptTopics = [stored], KeptMarkers = [.. markers] });
+        return MetadataRecord.V0(new NoOpRecord
+        {
+            KeptTopics = [stored],
+            KeptMarkers = [.. markers],
+            TopicsWithAllMarkers = topic.HasAllMarkers ? [topic.Id] : null,
+        });
     }
 
     private static NoOpRecordKeptPartition Write(KeptPartition partition) => new()

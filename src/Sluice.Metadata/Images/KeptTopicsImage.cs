@@ -11,9 +11,15 @@ internal sealed record KeptTopicsImage
     /// </summary>
     public const string Feature = "sluice.kept.topics";
 
+    /// <summary>The version of the feature from which a node obeys <see cref="Holds"/>.</summary>
+    public const short VersionWithHolds = 2;
+
     public static KeptTopicsImage Empty { get; } = new();
 
     public ImmutableSortedDictionary<Uuid, KeptTopic> ById { get; private init; } = ImmutableSortedDictionary<Uuid, KeptTopic>.Empty;
+
+    /// <summary>The live topics that restored ones are about to replace, by their ids.</summary>
+    public ImmutableSortedDictionary<Uuid, TopicHold> Holds { get; private init; } = ImmutableSortedDictionary<Uuid, TopicHold>.Empty;
 
     public bool IsEmpty => ById.IsEmpty;
 
@@ -23,7 +29,12 @@ internal sealed record KeptTopicsImage
 
     public IEnumerable<KeptTopic> FindAll(string name) => IdsOf(name).Select(id => ById[id]);
 
-    public KeptTopicsImage With(KeptTopic topic) => new()
+    public TopicHold HoldOf(Uuid id) => Holds.GetValueOrDefault(id);
+
+    public KeptTopicsImage WithHold(Uuid id, TopicHold hold) =>
+        this with { Holds = hold.Scope == HoldScope.None ? Holds.Remove(id) : Holds.SetItem(id, hold) };
+
+    public KeptTopicsImage With(KeptTopic topic) => this with
     {
         ById = ById.SetItem(topic.Id, topic),
         IdsByName = ById.ContainsKey(topic.Id) ? IdsByName : IdsByName.SetItem(topic.Name, IdsOf(topic.Name).Add(topic.Id)),
@@ -33,7 +44,7 @@ internal sealed record KeptTopicsImage
     {
         if (Find(id) is not { } topic) return this;
         ImmutableList<Uuid> others = IdsOf(topic.Name).Remove(id);
-        return new()
+        return this with
         {
             ById = ById.Remove(id),
             IdsByName = others.IsEmpty ? IdsByName.Remove(topic.Name) : IdsByName.SetItem(topic.Name, others),

@@ -6,12 +6,15 @@ namespace Sluice.Metadata.Images;
 /// <summary>What a topic remembers of its last restore. It is stored in tagged fields of the topic's record. Immutable.</summary>
 internal sealed record Restoration(string FirstName, ImmutableArray<RestoredPartition> Partitions)
 {
+    /// <summary>True if it took its name from another topic, in which its producers have gone on with their sequences.</summary>
+    public bool HasReplaced { get; init; }
+
     /// <summary>Tells the restores of one topic apart.</summary>
     public int Epoch => Partitions[0].LeaderEpoch;
 
     public static Restoration? Read(TopicRecord record) => record.RestoredPartitions is not { Count: > 0 } partitions
         ? null
-        : new(record.FirstName ?? record.Name, [.. partitions.Select(Read)]);
+        : new(record.FirstName ?? record.Name, [.. partitions.Select(Read)]) { HasReplaced = record.HasReplaced };
 
     public static TopicRecord Write(string name, Uuid id, Restoration? restoration) => new()
     {
@@ -19,6 +22,7 @@ internal sealed record Restoration(string FirstName, ImmutableArray<RestoredPart
         TopicId = id,
         FirstName = restoration?.FirstName,
         RestoredPartitions = restoration?.Partitions.Select(Write).ToList(),
+        HasReplaced = restoration is { HasReplaced: true },
     };
 
     /// <summary>Returns null for a partition that was added later.</summary>

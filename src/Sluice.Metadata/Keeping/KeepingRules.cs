@@ -1,5 +1,7 @@
+using System.Globalization;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Metadata.Keeping;
@@ -13,6 +15,9 @@ internal static class KeepingRules
     /// <summary>Six hours, which new clusters are set up with.</summary>
     public const string UsualRetentionMs = "21600000";
 
+    /// <summary>Begins the name that a restored topic has while it gets the records of the topic that it will replace.</summary>
+    public const string StagingPrefix = "__restoring.";
+
     /// <summary>Limits the memory of all nodes, and the size of heartbeats. A topic and its settings count as partitions too.</summary>
     public const int MaxPartitions = 30_000;
 
@@ -20,26 +25,46 @@ internal static class KeepingRules
     private const int MarkersPerPartition = 8;
 
     /// <summary>Returns why a deletion is final now, or null if the topic would be kept.</summary>
-    public static string? FindReasonNotToKeep(ControllerView view)
+    public static string? FindReasonNotToKeep(ControllerView view) =>
+        view.Layers.Long(RetentionSetting) == 0 ? $"{RetentionSetting} is 0" : FindOldNode(view.Image.Cluster, featureVersion: 0);
+
+    /// <summary>Names a node that lacks this version of <see cref="KeptTopicsImage.Feature"/>, or returns null.</summary>
+    public static string? FindOldNode(ClusterImage cluster, short featureVersion)
     {
-        if (view.Layers.Long(RetentionSetting) == 0) return $"{RetentionSetting} is 0";
-        ClusterImage cluster = view.Image.Cluster;
         int[] unable =
         [
-            .. from broker in cluster.Brokers.Values where !broker.Features.ContainsKey(KeptTopicsImage.Feature) select broker.Id,
-            .. from node in cluster.Controllers.Values where !node.Features.ContainsKey(KeptTopicsImage.Feature) select node.Id,
+            .. from broker in cluster.Brokers.Values where Lacks(broker.Features) select broker.Id,
+            .. from node in cluster.Controllers.Values where Lacks(node.Features) select node.Id,
         ];
         return unable.Length == 0 ? null : $"node {unable[0]} is registered with Apache Kafka or an earlier release of Sluice";
+
+        bool Lacks(IReadOnlyDictionary<string, VersionRange> features) =>
+            !features.TryGetValue(KeptTopicsImage.Feature, out VersionRange versions) || versions.Max < featureVersion;
+    }
+
+    public static bool IsStaging(string name) => name.StartsWith(StagingPrefix, StringComparison.Ordinal);
+
+    /// <summary>Without the coordinators' topics, a restored topic would lack its positions and the results of transactions.</summary>
+    public static ApiError CheckDeletion(ControllerView view, string name)
+    {
+        if (!TopicNames.IsInternal(name) || FindReasonNotToKeep(view) is not null) return ApiError.None;
+        return new(
+            ErrorCode.PolicyViolation,
+            $"The deletion of {name} could not be undone, and restored topics need it. To delete it, first set {RetentionSetting}=0.");
     }
 
     /// <summary>Marks a deletion as one that can be undone, if it can. Coordinators create their topics again by themselves.</summary>
     public static void Keep(ControllerView view, RemoveTopicRecord record, string principal, long nowMs)
     {
         TopicImage topic = view.Image.Topics.Find(record.TopicId)!;
-        if (TopicNames.IsInternal(topic.Name) || FindReasonNotToKeep(view) is not null) return;
+        long retentionMs = view.Layers.Long(RetentionSetting);
+
+        // A staged topic is deleted only to be restored under its own name.
+        if (IsStaging(topic.Name)) retentionMs = Math.Max(retentionMs, long.Parse(UsualRetentionMs, CultureInfo.InvariantCulture));
+        if (retentionMs == 0 || TopicNames.IsInternal(topic.Name) || FindOldNode(view.Image.Cluster, featureVersion: 0) is not null) return;
         if (Weigh(topic.Partitions.Length, view.Image.Configs.Of(ConfigResource.Topic(topic.Name))) > MaxPartitions) return;
         (record.DeletedAtMs, record.DeletedBy) = (nowMs, principal);
-        record.KeptUntilMs = nowMs + view.Layers.Long(RetentionSetting);
+        record.KeptUntilMs = nowMs + retentionMs;
     }
 
     /// <summary>Returns the topics whose time is over, and the oldest ones if there are too many.</summary>

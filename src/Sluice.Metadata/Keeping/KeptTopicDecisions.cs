@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Metadata.Acls;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
@@ -14,6 +15,8 @@ namespace Sluice.Metadata.Keeping;
 /// </summary>
 internal sealed class KeptTopicDecisions(Controller.Controller controller)
 {
+    private readonly TopicHolds _holds = new();
+
     public KeptReplicaReports Reports { get; } = new();
 
     private ControllerView View => controller.View;
@@ -21,23 +24,30 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
     private KeptTopicsImage Kept => controller.Image.KeptTopics;
 
     public static bool Concerns(DeleteTopicsRequest request) => request.Topics.Count == 0
-        && (request.ListsKept || !request.PurgeId.IsZero || !request.RestoreId.IsZero || request.KeptMarkers is not null);
+        && (request.ListsKept || !request.PurgeId.IsZero || !request.RestoreId.IsZero || !request.HeldId.IsZero
+            || request.KeptMarkers is not null);
 
     public static DeleteTopicsResponse Respond(ApiError error) =>
         new() { Responses = [new() { Name = null, ErrorCode = (short)error.Code, ErrorMessage = error.Text }] };
 
-    public ControllerResult<DeleteTopicsResponse> Decide(DeleteTopicsRequest request, KeptTopicRights rights, Func<int, bool>? quota)
+    public ControllerResult<DeleteTopicsResponse> Decide(
+        DeleteTopicsRequest request, KeptTopicRights rights, Func<int, bool>? quota, Instant now, long nextOffset)
     {
         if (request.KeptMarkers is { } markers)
             return rights.OnCluster(AclOperation.ClusterAction) ? KeepMarkers(markers) : Refuse(new(ErrorCode.ClusterAuthorizationFailed));
         if (request.ListsKept) return new([], List(rights));
+        if (request.RestoreId.IsZero && !request.HeldId.IsZero) return _holds.Decide(View, request, rights, now, nextOffset);
         if (FindRestored(request, rights) is { } done) return new([], RespondRestored(done));
         bool isPurge = request.RestoreId.IsZero;
         if (Kept.Find(isPurge ? request.PurgeId : request.RestoreId) is not { } topic || !rights.MayDescribe(topic.Name))
             return Refuse(new(ErrorCode.UnknownTopicId, "No deleted topic with this id is kept. It was restored or purged, or expired."));
         string name = request.RestoreName ?? topic.Name;
         if ((isPurge ? rights.CheckPurge(topic) : rights.CheckRestore(topic, name)) is { IsFailure: true } denied) return Refuse(denied);
-        return isPurge ? new([Purge([topic.Id])], Respond(ApiError.None)) : Restore(topic, name, request.AcceptsLoss, quota);
+        if (isPurge) return new([Purge([topic.Id])], Respond(ApiError.None));
+        ApiError taken = request.HeldId.IsZero
+            ? TopicNames.CheckNew(name, View.Image.Topics)
+            : TopicHolds.CheckReplacement(View, request, name, rights);
+        return taken.IsFailure ? Refuse(taken) : Restore(topic, name, request.AcceptsLoss, quota);
     }
 
     /// <summary>Stores how transactions have ended. Only a producer's first one after the deletion can have records in the logs.</summary>
@@ -48,14 +58,26 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
         List<NoOpRecordKeptMarker> added = [];
         foreach (DeleteTopicsRequestKeptMarker marker in markers)
         {
-            if (Kept.Find(marker.TopicId)?.Markers.ContainsKey(marker.ProducerId) == false)
+            if (Kept.Find(marker.TopicId) is { HasAllMarkers: false } topic && !topic.Markers.ContainsKey(marker.ProducerId))
                 added.Add(new() { TopicId = marker.TopicId, ProducerId = marker.ProducerId, CommittedEpoch = marker.CommittedEpoch });
         }
         return new(added.Count == 0 ? [] : [MetadataRecord.V0(new NoOpRecord { KeptMarkers = added })], Respond(ApiError.None));
     }
 
-    public IReadOnlyList<MetadataRecord> PurgeExpired(long nowMs) =>
-        KeepingRules.FindExpired(Kept, nowMs) is { Count: > 0 } expired ? [Purge(expired)] : [];
+    /// <summary>Ends lapsed holds, notes the topics that need no more markers, and purges the expired ones.</summary>
+    public IReadOnlyList<MetadataRecord> Review(Instant now, long nowMs)
+    {
+        List<MetadataRecord> records = _holds.EndLapsed(Kept, now);
+        List<Uuid> settled =
+        [
+            .. from topic in Kept.ById.Values
+               where !topic.HasAllMarkers && Survey(topic).All(static partition => partition.HasAllMarkers)
+               select topic.Id,
+        ];
+        if (settled.Count > 0) records.Add(MetadataRecord.V0(new NoOpRecord { TopicsWithAllMarkers = settled }));
+        if (KeepingRules.FindExpired(Kept, nowMs) is { Count: > 0 } expired) records.Add(Purge(expired));
+        return records;
+    }
 
     private static MetadataRecord Purge(List<Uuid> ids) => MetadataRecord.V0(new NoOpRecord { PurgedTopics = ids });
 
@@ -87,8 +109,9 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
             ? topic.Restoration
             : null;
 
-    private PartitionRestore[] Survey(KeptTopic topic) =>
-        [.. Enumerable.Range(0, topic.Partitions.Length).Select(index => new PartitionRestore(View, Reports, topic, index))];
+    private IEnumerable<PartitionRestore> Survey(KeptTopic topic, TopicImage? replaced = null) =>
+        from index in Enumerable.Range(0, topic.Partitions.Length)
+        select new PartitionRestore(View, Reports, topic, index) { ReplacedEpoch = replaced?.Partition(index)?.LeaderEpoch ?? 0 };
 
     private DeleteTopicsResponse List(KeptTopicRights rights)
     {
@@ -98,7 +121,7 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
         response.KeptTopics = [];
         foreach (KeptTopic topic in Kept.ById.Values.Where(topic => rights.MayDescribe(topic.Name)))
         {
-            PartitionRestore[] partitions = Survey(topic);
+            PartitionRestore[] partitions = [.. Survey(topic)];
             response.KeptTopics.Add(new()
             {
                 TopicId = topic.Id,
@@ -118,17 +141,25 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
     private ControllerResult<DeleteTopicsResponse> Restore(KeptTopic topic, string name, bool acceptsLoss, Func<int, bool>? quota)
     {
         if (TopicNames.IsInternal(name)) return Refuse(new(ErrorCode.InvalidTopicException, $"{name} is the name of an internal topic."));
-        if (TopicNames.CheckNew(name, View.Image.Topics) is { IsFailure: true } taken) return Refuse(taken);
 
         // Tiered storage may have been turned off since.
         if (ConfigChangeValidation.Check(SettingScope.Topic, topic.Configs, View.Layers) is { IsFailure: true } invalid)
             return Refuse(invalid);
-        PartitionRestore[] partitions = Survey(topic);
+        TopicImage? replaced = View.Image.Topics.Find(name);
+        PartitionRestore[] partitions = [.. Survey(topic, replaced)];
         if (FindObstacle(partitions, acceptsLoss) is { IsFailure: true } obstacle) return Refuse(obstacle);
         if (quota?.Invoke(partitions.Length) == false) return Refuse(new(ErrorCode.ThrottlingQuotaExceeded));
 
-        var restoration = new Restoration(topic.FirstName, [.. partitions.Select(static partition => partition.Describe())]);
-        List<MetadataRecord> records = [MetadataRecord.V0(Restoration.Write(name, topic.Id, restoration))];
+        var restoration = new Restoration(topic.FirstName, [.. partitions.Select(static partition => partition.Describe())])
+        {
+            HasReplaced = replaced is not null,
+        };
+
+        // One batch frees the name and takes it, so no client can create a third topic. The replaced one is not kept: it was copied.
+        List<MetadataRecord> records = replaced is null
+            ? []
+            : [KeptTopicRecords.Write(replaced.Id, default), MetadataRecord.V0(new RemoveTopicRecord { TopicId = replaced.Id })];
+        records.Add(MetadataRecord.V0(Restoration.Write(name, topic.Id, restoration)));
         foreach ((string setting, string value) in topic.Configs)
             records.Add(ConfigRecords.Change(ConfigResource.Topic(name), setting, value));
         foreach ((int index, PartitionRestore partition) in partitions.Index())

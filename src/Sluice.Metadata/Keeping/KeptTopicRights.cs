@@ -26,6 +26,12 @@ internal sealed record KeptTopicRights(string Principal, Func<AclOperation, stri
         return CheckOwner(topic);
     }
 
+    /// <summary>The records of a replaced topic are copied, and then it is deleted.</summary>
+    public ApiError CheckReplace(string name) =>
+        OnTopic(AclOperation.Read, name) && (OnTopic(AclOperation.Delete, name) || OnCluster(AclOperation.Delete))
+            ? ApiError.None
+            : Deny($"To replace the new topic {name}, a restore needs the permissions Read and Delete on it.");
+
     private static ApiError Deny(string reason) => new(ErrorCode.TopicAuthorizationFailed, reason);
 
     /// <summary>ACLs go by names, and the name may belong to another team by now. Who may change ACLs could read it anyway.</summary>

@@ -38,6 +38,8 @@ internal sealed class PartitionRestore
             else if (log is null) _unreported.Add(broker);
             else if (log.EndOffset >= 0) logs.Add((broker, log));
         }
+        HasAllMarkers = _unreported.Count == 0 && _away.Count == 0
+            && logs.TrueForAll(found => found.Log.OpenTransactions.TrueForAll(open => IsCommitted(open) is not null));
         _complete.AddRange(from found in logs where found.Log.IsIntact && Kept.InSync.Contains(found.Broker) select found.Broker);
         if (_complete.Count > 0) logs.RemoveAll(found => !_complete.Contains(found.Broker));
         foreach ((int broker, BrokerHeartbeatRequestKeptReplica log) in logs)
@@ -47,9 +49,17 @@ internal sealed class PartitionRestore
         }
     }
 
+    /// <summary>True if all logs are sealed and reported, and each transaction that is open in one of them has ended.</summary>
+    public bool HasAllMarkers { get; }
+
+    /// <summary>The last leader epoch of the partition that this one replaces. Clients ignore metadata with an earlier epoch.</summary>
+    public int ReplacedEpoch { get; init; }
+
     public long Bytes => _best?.Bytes ?? 0;
 
     private KeptPartition Kept => _topic.Partitions[_index];
+
+    private int LeaderEpoch => Math.Max(Kept.LeaderEpoch, ReplacedEpoch) + 1;
 
     private ClusterImage Cluster => _view.Image.Cluster;
 
@@ -87,7 +97,7 @@ internal sealed class PartitionRestore
     public RestoredPartition Describe()
     {
         IEnumerable<long> committed = from open in OpenTransactions where IsCommitted(open) == true select open.ProducerId;
-        return new RestoredPartition(Kept.LeaderEpoch + 1, _best?.EndOffset ?? 0, [.. committed]);
+        return new RestoredPartition(LeaderEpoch, _best?.EndOffset ?? 0, [.. committed]);
     }
 
     /// <summary>The epochs go on, so that clients and old replicas take the restore for a change of the leader.</summary>
@@ -103,7 +113,7 @@ internal sealed class PartitionRestore
             Directories = _view.DefaultDirectories(replicas),
             Isr = [.. isr],
             Leader = isr[0],
-            LeaderEpoch = Kept.LeaderEpoch + 1,
+            LeaderEpoch = LeaderEpoch,
             PartitionEpoch = Kept.PartitionEpoch + 1,
         };
     }

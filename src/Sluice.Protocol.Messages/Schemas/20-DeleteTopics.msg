@@ -15,6 +15,10 @@ request DeleteTopics key 20 v1-6 flexible v4+
     ProducerId      int64
     CommittedEpoch  int16
     DeletionEpoch   int32
+  HeldId          uuid   v6+ tag10300  # a topic to hold; with RestoreId, the held topic that the restored one replaces
+  HoldScope       int8   v6+ tag10301
+  HoldToken       int64  v6+ tag10302  # 0 begins another hold
+  HeldPartitions  int32  v6+ tag10303  # how many partitions of the replaced topic were copied
 
 response DeleteTopics key 20 v1-6 flexible v4+
   ThrottleTimeMs  int32
@@ -36,3 +40,4 @@ response DeleteTopics key 20 v1-6 flexible v4+
     Obstacle     string?       =null
     SoleBrokers  []int32
   RestoredEnds    []int64?      v6+ tag10163 =null
+  HoldToken       int64         v6+ tag10300

@@ -7,6 +7,7 @@ request WriteTxnMarkers key 27 v1-2 flexible v1+
     Topics              []Topic
       Name              string
       PartitionIndexes  []int32
+      TopicId           uuid  tag10300  # only Sluice: the topic that has the name in the coordinator's metadata
     CoordinatorEpoch    int32
     TransactionVersion  int8          v2+
 

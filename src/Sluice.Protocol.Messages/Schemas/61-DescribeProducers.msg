@@ -4,6 +4,7 @@ request DescribeProducers key 61 v0 flexible v0+
     Name              string
     PartitionIndexes  []int32
   ActivityOfTopic  string  tag21350  # only Sluice: asks who produces to this topic and consumes from it
+  HoldToken        int64   tag10300  # only Sluice: asks where the partitions end under this hold
 
 response DescribeProducers key 61 v0 flexible v0+
   ThrottleTimeMs  int32
@@ -20,6 +21,7 @@ response DescribeProducers key 61 v0 flexible v0+
         LastTimestamp          int64         =-1
         CoordinatorEpoch       int32
         CurrentTxnStartOffset  int64         =-1
+      HeldEnd          int64  tag10300 =-1  # -1 until the log can't grow, and all of it is committed
   Activity  struct  tag21350  # only Sluice, and only if the request has ActivityOfTopic
     IsIncluded   bool
     ErrorCode    int16

@@ -33,6 +33,7 @@ metadata TopicRecord type 2 v0 flexible v0+
     LeaderEpoch         int32
     EndOffset           int64
     CommittedProducers  []int64
+  HasReplaced         bool          v0+ tag10300
 
 # a partition was created, or its state in a snapshot  KIP-858, KIP-966
 metadata PartitionRecord type 3 v0-2 flexible v0+
@@ -169,6 +170,11 @@ metadata NoOpRecord type 20 v0 flexible v0+
     ProducerId      int64
     CommittedEpoch  int16
   DeletedTieredTopics  []uuid?  v0+ tag10360 =null
+  TopicsWithAllMarkers  []uuid?  v0+ tag10300 =null
+  Holds                 []Hold?  v0+ tag10301 =null
+    TopicId  uuid
+    Token    int64
+    Scope    int8
 
 # kept for clusters that once were on ZooKeeper
 metadata ZkMigrationStateRecord type 21 v0 flexible v0+

@@ -58,11 +58,14 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
     {
         if (topic is null) return null;
         if (_topics.TryGetValue(topic.Id, out TopicInfo? known)) return known;
+        HoldScope hold = view.Image.KeptTopics.HoldOf(topic.Id).Scope;
         return _topics[topic.Id] =
             new TopicInfo(topic.Id, topic.Name, topic.Partitions.Length, partition => RacksOf(topic.Partitions[partition]))
             {
                 LeaderEpochOf = partition => topic.Partitions[partition].LeaderEpoch,
                 IsRestored = topic.Restoration is not null,
+                HoldsPositions = hold.HasFlag(HoldScope.Positions),
+                HoldsTransactions = hold.HasFlag(HoldScope.Transactions),
             };
     }
 

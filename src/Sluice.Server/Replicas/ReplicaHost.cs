@@ -74,6 +74,7 @@ internal sealed class ReplicaHost(
     /// <summary>Applies a change of the metadata.</summary>
     public void Apply(MetadataImage image, TopicsDelta changes, Lane lane)
     {
+        ApplyHolds(image);
         _image = image;
         kept.OnImage(image);
         bool wasReplaced = _isReplaced;
@@ -297,6 +298,18 @@ internal sealed class ReplicaHost(
         return hosted;
     }
 
+    private void ApplyHolds(MetadataImage image)
+    {
+        (KeptTopicsImage before, KeptTopicsImage after) = (_image.KeptTopics, image.KeptTopics);
+        if (ReferenceEquals(before.Holds, after.Holds)) return;
+        foreach (Uuid id in before.Holds.Keys.Union(after.Holds.Keys))
+        {
+            // A topic that was replaced stays closed until its replicas are retired.
+            if (!_hosted.TryGetValue(id, out HostedTopic? topic) || image.Topics.Find(id) is null) continue;
+            foreach (Partition? partition in topic.Partitions) partition?.Obey(after.HoldOf(id));
+        }
+    }
+
     private Partition CreatePartition(TopicPartition name, TopicImage topic, PartitionLog? log, Lane lane)
     {
         if (log is not null) placement.OnCreated(log.Directory);
@@ -305,6 +318,7 @@ internal sealed class ReplicaHost(
             IsPostponed = _postponed.Contains(name),
             Restoration = topic.Restoration,
         };
+        partition.Obey(_image.KeptTopics.HoldOf(topic.Id));
         if (topic.Restoration is not null) _logs.FinishRestore(partition, lane);
         return partition;
     }

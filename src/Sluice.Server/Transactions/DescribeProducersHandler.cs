@@ -52,6 +52,8 @@ internal sealed class DescribeProducersHandler(
                     !indexes.Add(index) ? Refuse(index, ErrorCode.InvalidRequest, NamedTwice)
                     : described >= most ? Refuse(index, ErrorCode.PolicyViolation, tooMany)
                     : Describe(view, topic.Name, name, index, most);
+                if (request.HoldToken != 0 && partition.ErrorCode == (short)ErrorCode.None)
+                    partition.HeldEnd = view.Topics.Find(topic.Name)?[index]?.FindHeldEnd(request.HoldToken) ?? -1;
                 described += partition.ActiveProducers.Count;
                 result.Partitions.Add(partition);
             }

@@ -18,14 +18,11 @@ namespace Sluice.Server.Transactions;
 internal sealed class KeptMarkerRequest(List<DeleteTopicsRequestKeptMarker> markers, Action<bool> onDone)
     : NodeRequest<DeleteTopicsRequest, DeleteTopicsResponse>(ApiKey.DeleteTopics)
 {
-    /// <summary>How far the coordinator's clock may be ahead of the controller's.</summary>
-    private const int ClockSkewMs = 60_000;
-
     private const int TimeoutMs = 30_000;
 
     /// <summary>
-    /// A transaction knows its topics only by name, so the deleted topics of those names get the marker. Clocks are compared only to
-    /// leave out the transactions of a new topic of that name, which may be deleted by now too.
+    /// A transaction knows its topics only by name, so the deleted topics of those names get the marker until they have all that
+    /// they need. If no topic has the name, the controller is asked even then: only it knows that none was restored meanwhile.
     /// </summary>
     public static List<DeleteTopicsRequestKeptMarker> FindMissing(TransactionEnd end, MetadataImage image)
     {
@@ -35,9 +32,8 @@ internal sealed class KeptMarkerRequest(List<DeleteTopicsRequestKeptMarker> mark
         return
         [
             .. from topic in end.Partitions.Select(static partition => partition.Topic).Distinct().SelectMany(image.KeptTopics.FindAll)
-               let sharesName = image.Topics.Find(topic.Name) is not null || image.KeptTopics.FindAll(topic.Name).Skip(1).Any()
-               let isOfNewTopic = sharesName && end.BeganAtMs > topic.DeletedAtMs + ClockSkewMs
-               where !isOfNewTopic && !topic.Markers.ContainsKey(producer.Id)
+               let hasMarker = topic.HasAllMarkers || topic.Markers.ContainsKey(producer.Id)
+               where !hasMarker || image.Topics.Find(topic.Name) is null
                select new DeleteTopicsRequestKeptMarker
                {
                    TopicId = topic.Id, DeletionEpoch = topic.Epoch, ProducerId = producer.Id, CommittedEpoch = committedEpoch,

@@ -57,7 +57,8 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
                 if (leader < 0) CountWithoutLeader(ofLeader.Count());
                 bool isRelayed = ofLeader.Any(partition => RelayTopics.Asks(view.Image.Configs, partition.Topic));
                 MarkerRequests requests = isRelayed ? loop.RelayedMarkers : loop.Markers;
-                requests.Send(leader, marker.Producer.Id, ToRequest(marker, ofLeader), errorOf => OnResults(ofLeader, errorOf, lane));
+                WriteTxnMarkersRequestMarker request = ToRequest(marker, ofLeader, view.Image.Topics);
+                requests.Send(leader, marker.Producer.Id, request, errorOf => OnResults(ofLeader, errorOf, lane));
             }
         }
     }
@@ -67,14 +68,16 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
             ? topic.Partitions[name.Partition]
             : null;
 
-    private static WriteTxnMarkersRequestMarker ToRequest(TransactionMarker marker, IEnumerable<TopicPartition> partitions) => new()
+    private static WriteTxnMarkersRequestMarker ToRequest(
+        TransactionMarker marker, IEnumerable<TopicPartition> partitions, TopicsImage topics) => new()
     {
         ProducerId = marker.Producer.Id,
         ProducerEpoch = marker.Producer.Epoch,
         TransactionResult = marker.IsCommit,
         CoordinatorEpoch = marker.CoordinatorEpoch,
         TransactionVersion = (sbyte)marker.Version,
-        Topics = partitions.ByTopic(static (name, all) => new WriteTxnMarkersRequestTopic { Name = name, PartitionIndexes = all }),
+        Topics = partitions.ByTopic(
+            (name, all) => new WriteTxnMarkersRequestTopic { Name = name, PartitionIndexes = all, TopicId = topics.Find(name)!.Id }),
     };
 
     /// <summary>Returns true if the controller must store the marker first. The delivery goes on when it has responded.</summary>

@@ -80,8 +80,14 @@ internal sealed class WriteTxnMarkersHandler(TransactionCoordinator coordinator)
         {
             var marker = new TransactionMarker(
                 new(asked.ProducerId, asked.ProducerEpoch), asked.TransactionResult, asked.TransactionVersion, asked.CoordinatorEpoch);
-            foreach (WriteTxnMarkersResponseTopic topic in result.Topics)
+            foreach ((WriteTxnMarkersRequestTopic meant, WriteTxnMarkersResponseTopic topic) in asked.Topics.Zip(result.Topics))
             {
+                // The name has passed to another topic. The coordinator must look again, or the topic that it means would miss the marker.
+                if (!meant.TopicId.IsZero && view.Topics.Find(topic.Name)?.Id != meant.TopicId)
+                {
+                    topic.Partitions.ForEach(static partition => partition.ErrorCode = (short)ErrorCode.UnknownTopicOrPartition);
+                    continue;
+                }
                 foreach (WriteTxnMarkersResponsePartition partition in topic.Partitions.Take(MaxMarkers - open))
                 {
                     open++;

@@ -24,6 +24,9 @@ public struct BatchAppend
     /// <summary>The batch before it may have been refused, so this one must continue a sequence that the log knows.</summary>
     public bool NeedsKnownProducer;
 
+    /// <summary>Producers have written to another log since this offset, so the sequences before it don't count.</summary>
+    internal long SequencesBeginAt;
+
     /// <summary>Result; a batch that comes with an error is passed over.</summary>
     public ErrorCode Error;
 

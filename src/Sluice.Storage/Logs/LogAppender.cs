@@ -147,6 +147,7 @@ internal sealed class LogAppender(LogState state)
         }
 
         var info = ProducerBatches.From(in batch.Header, batch.BaseOffset, batch.LastOffset, MaxTimestampOf(in batch), nowMs);
+        info.SequencesBeginAt = batch.SequencesBeginAt;
         info.VerificationGuard = batch.VerificationGuard;
         info.NeedsKnownProducer = batch.NeedsKnownProducer;
         info.TransactionVersion = batch.TransactionVersion;

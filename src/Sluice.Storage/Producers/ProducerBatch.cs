@@ -9,6 +9,7 @@ internal struct ProducerBatch
     public long MaxTimestampMs;
     public long AppendedMs;
     public long VerificationGuard;
+    public long SequencesBeginAt;
     public int FirstSequence;
     public int LastSequence;
     public int CoordinatorEpoch;

@@ -52,6 +52,23 @@ internal struct ProducerData
         return false;
     }
 
+    /// <summary>
+    /// Returns what counts for a batch of <paramref name="epoch"/> if the producer has written elsewhere since <paramref name="offset"/>.
+    /// It may have raised its epoch there, gone on with its sequence, or begun at 0 again. Earlier epochs stay fenced.
+    /// </summary>
+    public readonly ProducerData Since(long offset, short epoch)
+    {
+        ProducerData recent = this;
+        recent._count = 0;
+        for (int i = 0; i < _count; i++)
+        {
+            if (_batches[i].LastOffset >= offset) recent.Add(_batches[i]);
+        }
+
+        if (recent._count == 0 && !InTransaction && epoch > Epoch) recent.Epoch = epoch;
+        return recent;
+    }
+
     /// <summary>Begins an epoch. Batches of the old one are forgotten.</summary>
     public void EnterEpoch(short epoch)
     {

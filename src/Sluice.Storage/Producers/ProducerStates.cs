@@ -56,8 +56,8 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
         isDuplicate = false;
         if (batch.Marker == MarkerKind.Other) return ErrorCode.None;
         ProducerEntry? entry = FindForStaging(batch.ProducerId);
-        var unknown = ProducerData.Unknown;
-        ref var data = ref unknown;
+        var copy = ProducerData.Unknown;
+        ref var data = ref copy;
         if (entry is not null) data = ref entry.StageIndex >= 0 ? ref _staged[entry.StageIndex].Data : ref entry.Data;
         if (batch.Marker != MarkerKind.None)
         {
@@ -65,6 +65,12 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
             if (fenced != ErrorCode.None) return fenced;
             StageMarker(ref Working(entry, batch.ProducerId), in batch);
             return ErrorCode.None;
+        }
+
+        if (batch.SequencesBeginAt > 0)
+        {
+            copy = data.Since(batch.SequencesBeginAt, batch.Epoch);
+            data = ref copy;
         }
 
         if (SequenceAndEpochChecks.IsDuplicate(in data, in batch, origin, ref duplicate))

@@ -23,6 +23,7 @@ internal sealed class RestoreSimulation : WorkloadSimulation
     private readonly ClusterTiering? _tiering;
     private readonly List<ClusterConsumer> _consumers = [];
     private readonly List<RestoreAdmin> _admins = [];
+    private readonly ReplacementAdmin _replacer;
     private bool _isEnding;
     private bool _wasRefused;
 
@@ -38,6 +39,7 @@ internal sealed class RestoreSimulation : WorkloadSimulation
         {
             if (world.NewestImage!.Topics.Find(topic) is { } created) _admins.Add(new RestoreAdmin(world, topic, created.Id));
         }
+        _replacer = new ReplacementAdmin(world, "successor", world.NewestImage!.Topics.Find(ClusterPlan.Topic)!.Id);
         if (plan.Transactions is not null) _transactions = new ClusterTransactions(world, plan.Transactions);
         if (world.IsTiered) (_tiering = new ClusterTiering(world)).Begin(admin);
         _producers = [.. partitions.Select((partition, i) => new ClusterProducer(world, $"producer-{i}", i + 1, partition, false))];
@@ -74,6 +76,7 @@ internal sealed class RestoreSimulation : WorkloadSimulation
         _transactions?.FollowLogs();
         _transactions?.Turn();
         foreach (RestoreAdmin admin in _admins) admin.Turn();
+        _replacer.TurnWithWriter();
         if (!_isEnding && World.Random.NextInt(4) > 0) return;
         foreach (ClusterProducer producer in _producers) producer.Turn();
         foreach (ClusterConsumer consumer in _consumers) consumer.Turn();
@@ -86,6 +89,7 @@ internal sealed class RestoreSimulation : WorkloadSimulation
     {
         _tiering?.Heal();
         foreach (RestoreAdmin admin in _admins) admin.IsEnding = true;
+        _replacer.IsEnding = true;
         long calmSinceMs = World.Cluster.NowMs;
         StepUntil(() =>
         {

@@ -65,6 +65,7 @@ internal enum Counter
     MovedPartitions,
     RestoredTopics,
     RefusedRestores,
+    ReplacedTopics,
     RequestedElections,
     Elections,
     UncleanElections,

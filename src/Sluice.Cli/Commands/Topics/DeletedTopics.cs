@@ -14,11 +14,15 @@ internal static class DeletedTopics
     {
         DeletedTopicList list = await admin.ListDeletedTopicsAsync();
         DeletedTopic[] found = [.. list.Topics.Where(topic => topic.Name == name && (id is null || topic.Id.ToString() == id))];
-        if (found.Length > 0) return found;
+        return found.Length > 0 ? found : throw NotKept(list, name, id);
+    }
+
+    public static CommandFailedException NotKept(DeletedTopicList list, string name, string? id)
+    {
         string advice = list is { NotKeptReason: not null, Topics.Count: 0 }
             ? DescribeRule(list)
             : "It may have expired or been purged. 'sluice topic list --deleted' shows what is kept.";
-        throw CommandFailedException.NotFound($"No deleted topic \"{name}\"{(id is null ? "" : $" with the id {id}")} is kept.\n{advice}");
+        return CommandFailedException.NotFound($"No deleted topic \"{name}\"{(id is null ? "" : $" with the id {id}")} is kept.\n{advice}");
     }
 
     /// <summary>For commands that only add a remark, and must also work with services that refuse the request.</summary>

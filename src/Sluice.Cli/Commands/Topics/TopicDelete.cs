@@ -55,12 +55,14 @@ internal sealed class TopicDelete : FriendlyCommand
     private static void SayHowToUndo(CommandRun run, TopicDescription[] deleted, DeletedTopicList? list)
     {
         ILookup<string, DeletedTopic> byName = (list?.Topics ?? []).ToLookup(static topic => topic.Name);
-        foreach (TopicDescription topic in deleted)
+        DeletedTopic[] kept = [.. deleted.SelectMany(topic => byName[topic.Name].Where(found => found.Id == topic.Id))];
+
+        // One command restores all topics whose names are enough to choose them.
+        foreach (var together in kept.GroupBy(topic => byName[topic.Name].Skip(1).Any() ? $" --id {topic.Id}" : ""))
         {
-            if (byName[topic.Name].FirstOrDefault(kept => kept.Id == topic.Id) is not { } kept) continue;
-            string id = byName[topic.Name].Skip(1).Any() ? $" --id {kept.Id}" : "";
-            string time = HumanText.FormatDuration(kept.KeptUntil - kept.DeletedAt);
-            run.Say($"To undo this within {time}, while the disks have room: sluice topic restore {kept.Name}{id}");
+            string time = HumanText.FormatDuration(together.First().KeptUntil - together.First().DeletedAt);
+            string names = string.Join(' ', together.Select(static topic => topic.Name));
+            run.Say($"To undo this within {time}, while the disks have room: sluice topic restore {names}{together.Key}");
         }
     }
 

@@ -1,17 +1,23 @@
 using System.CommandLine;
-using System.Diagnostics;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.Restoring;
 
 namespace Sluice.Cli.Commands.Topics;
 
 /// <summary><c>sluice topic restore</c>.</summary>
 internal sealed class TopicRestore : FriendlyCommand
 {
-    /// <summary>Longer than a transaction stays open by default.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    /// <summary>A restore mostly waits, but each copy may hold 64 MiB of records.</summary>
+    private const int TopicsAtOnce = 8;
 
-    private readonly Argument<string> _topic = new("NAME") { Description = "The name that the topic had." };
+    private readonly Argument<string[]> _topics = new("NAME")
+    {
+        Description = "The name that a topic had.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private readonly Option<bool> _all = new("--all") { Description = "Restores all deleted topics that are kept." };
 
     private readonly Option<string?> _as = new("--as") { HelpName = "NAME", Description = "Restores it under another name." };
 
@@ -23,67 +29,119 @@ internal sealed class TopicRestore : FriendlyCommand
     };
 
     public TopicRestore()
-        : base("restore", "Brings back a deleted topic, with its records, settings and groups' positions.", SharedFlags.Cluster)
+        : base(
+            "restore", "Brings back deleted topics, with their records, settings and groups' positions.",
+            SharedFlags.Cluster | SharedFlags.DryRun)
     {
-        Add(_topic);
+        Add(_topics);
+        Add(_all);
         Add(_as);
         Add(_id);
         Add(_acceptLoss);
-        Remarks = "It succeeds only when every partition serves all its records. It waits 90 s for brokers and open transactions.";
+        Remarks = "If a new topic has the name, the old one gets its records too, and replaces it. Applications can keep running. "
+            + "It succeeds only when every partition serves all its records. It waits 90 s for brokers and open transactions. "
+            + "If it is interrupted, run it again.";
         Examples =
         [
             new("Undo a deletion", "sluice topic restore orders"),
+            new("Undo the deletion of all topics", "sluice topic restore --all"),
             new("Restore it beside a new topic of the same name", "sluice topic restore orders --as orders-old"),
         ];
     }
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
-        string name = run.Get(_as) ?? run.Get(_topic);
-        if (NewTopic.FindNameProblem(name) is { } problem) throw CommandFailedException.Usage(problem);
-        await using KafkaClient client = await run.ConnectAsync();
-        DeletedTopic[] found = await DeletedTopics.FindAsync(client.Admin, run.Get(_topic), run.Get(_id));
-
-        // The latest is often an empty topic that a producer has created after the mistake.
-        if (found is not [var topic])
+        string[] names = [.. run.Get(_topics).Distinct()];
+        if (run.Get(_all) == (names.Length > 0)) throw CommandFailedException.Usage("Name the topics to restore, or use --all.");
+        if (names.Length != 1 && (run.Get(_as) ?? run.Get(_id)) is not null)
+            throw CommandFailedException.Usage("--as and --id are for one topic.");
+        foreach (string name in run.Get(_as) is { } other ? [other] : names)
         {
-            throw new CommandFailedException($"{found.Length} deleted topics had the name \"{found[0].Name}\". Choose one:\n"
-                + string.Join('\n', found.Select(static choice => $"--id {choice.Id}  ({DeletedTopics.Describe(choice)})")));
+            if (NewTopic.FindNameProblem(name) is { } problem) throw CommandFailedException.Usage(problem);
         }
-        await RestoreAsync(run, client.Admin, topic, name);
-        string what = $"the topic \"{topic.Name}\"{(name == topic.Name ? "" : $" as \"{name}\"")}";
-        if (!run.Get(_acceptLoss)) return run.Finish($"Restored {what}, with its records, its settings and its groups' positions.");
-        if (topic.Obstacle is { } obstacle) run.Warn($"Records may be missing. {obstacle}");
-        return run.Finish($"Restored what was left of {what}.");
-    }
+        await using KafkaClient client = await run.ConnectAsync();
+        RestorableTopic[] all = await RestorableTopic.ListAsync(client.Admin);
+        if (run.Get(_all)) names = [.. all.Select(static topic => topic.Name).Distinct().Order(StringComparer.Ordinal)];
+        if (names.Length == 0) return await DeletedTopics.PrintAsync(run, client.Admin);
 
-    private async Task RestoreAsync(CommandRun run, IAdminClient admin, DeletedTopic topic, string name)
-    {
-        var waited = Stopwatch.StartNew();
-        string? lastReason = null;
-        while (true)
+        int[] codes = new int[names.Length];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = TopicsAtOnce };
+        await Parallel.ForAsync(0, names.Length, options, async (index, _) =>
         {
             try
             {
-                await admin.WithPatience(TimeSpan.FromSeconds(2)).RestoreTopicAsync(topic.Id, name, run.Get(_acceptLoss));
-                return;
+                if (await ChooseAsync(run, client.Admin, all, names[index]) is { } topic) await RestoreAsync(run, client, topic);
+                else lock (run) run.Say($"The topic \"{names[index]}\" is restored already.");
             }
-            catch (KafkaException failure) when (failure.Error.IsRetriable && waited.Elapsed < Patience)
+            catch (Exception e) when (names.Length > 1 && Failures.Explain(e) is { } failure)
             {
-                string reason = failure.Error.BrokerMessage ?? failure.Error.Reason;
-                if (reason != lastReason) run.Say($"Waiting. {reason}");
-                lastReason = reason;
-                await Task.Delay(TimeSpan.FromMilliseconds(200));
+                var named = new CommandFailedException($"\"{names[index]}\": {failure.Message}") { Code = failure.Code };
+                lock (run) codes[index] = run.Report(named);
             }
-            catch (KafkaException failure) when (failure.Error.Code == ErrorCode.TopicAlreadyExists)
-            {
-                throw new CommandFailedException($"Another topic has the name \"{name}\" now. A client may have created it automatically.\n"
-                    + "Choose another name with --as, or stop its clients and delete it first.");
-            }
-            catch (KafkaException failure) when (failure.Error.Code == ErrorCode.PolicyViolation)
-            {
-                throw new CommandFailedException($"{failure.Error.Reason}\nNothing was restored. --accept-loss restores what is left.");
-            }
+        });
+        return codes.Contains(ExitCode.Ok) && codes.Any(static code => code != ExitCode.Ok) ? ExitCode.PartlyDone : codes[0];
+    }
+
+    /// <summary>The controller confirms a restore that is done, and refuses it for any other topic that exists.</summary>
+    private static async Task<bool> IsRestoredAsync(IAdminClient admin, string name)
+    {
+        try
+        {
+            await admin.RestoreTopicAsync((await admin.DescribeTopicAsync(name)).Id, name);
+            return true;
+        }
+        catch (KafkaException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Returns null if an earlier command has done the restore, perhaps without living to say so.</summary>
+    private async Task<RestorableTopic?> ChooseAsync(CommandRun run, IAdminClient admin, RestorableTopic[] all, string name)
+    {
+        string? id = run.Get(_id);
+        RestorableTopic[] found = Array.FindAll(all, topic => topic.Name == name && (id is null || topic.Id.ToString() == id));
+        if (found is [_] or [{ IsUnfinished: true }, ..]) return found[0];
+        if (found.Length == 0 && !run.IsDryRun && (id ?? run.Get(_as)) is null && await IsRestoredAsync(admin, name)) return null;
+        if (found.Length == 0) throw DeletedTopics.NotKept(await admin.ListDeletedTopicsAsync(), name, id);
+
+        // The latest is often an empty topic that a producer has created after the mistake.
+        throw new CommandFailedException($"{found.Length} deleted topics had the name \"{name}\". Choose one:\n"
+            + string.Join('\n', found.Select(static choice => $"--id {choice.Id}  ({DeletedTopics.Describe(choice.Deleted!)})")));
+    }
+
+    private async Task RestoreAsync(CommandRun run, KafkaClient client, RestorableTopic topic)
+    {
+        string name = run.Get(_as) ?? topic.Name;
+        string what = $"the topic \"{topic.Name}\"{(name == topic.Name ? "" : $" as \"{name}\"")}";
+        if (run.IsDryRun)
+        {
+            bool isTaken = name == topic.Name && (await client.Admin.DescribeTopicsAsync([name]))[0].IsSuccess;
+            Say($"Would restore {what}{(isTaken ? ", with the records of the new topic of that name, and replace that" : "")}.");
+            return;
+        }
+        RestoreResult result;
+        try
+        {
+            result = await new TopicRestorer(client, Say).RestoreAsync(topic, name, run.Get(_acceptLoss));
+        }
+        catch (RestoreException failure)
+        {
+            throw new CommandFailedException(failure.Message.Replace("another name.", "another name with --as.", StringComparison.Ordinal));
+        }
+        catch (KafkaException failure) when (failure.Error.Code == ErrorCode.PolicyViolation)
+        {
+            throw new CommandFailedException($"{failure.Error.Reason}\nIt was not restored. --accept-loss restores what is left.");
+        }
+        if (run.Get(_acceptLoss) && topic.Deleted?.Obstacle is { } obstacle) run.Warn($"Records of {what} may be missing. {obstacle}");
+        string added = result.ReplacedNewTopic ? " It also has the records that were written since the deletion." : "";
+        Say(run.Get(_acceptLoss)
+            ? $"Restored what was left of {what}.{added}"
+            : $"Restored {what}, with its records, its settings and its groups' positions.{added}");
+
+        void Say(string text)
+        {
+            lock (run) run.Say(text);
         }
     }
 }

@@ -22,8 +22,9 @@ internal sealed class DeleteTopicsHandler(MetadataDriver driver) : ControllerHan
         Access access = turn.Access;
         ControllerResult<DeleteTopicsResponse> result =
             turn.Controller.Topics.Delete(request, version, turn.PartitionQuota, new(access.AllowsExtra, access.AllowsTopic));
+        string principal = access.Caller.Principal.ToString();
         foreach (MetadataRecord record in result.Records)
-            KeepingRules.Keep(turn.Controller.View, (RemoveTopicRecord)record.Message, access.Caller.Principal.ToString(), turn.NowMs);
+            KeepingRules.Keep(turn.Controller.View, (RemoveTopicRecord)record.Message, principal, turn.AgreedTimeMs);
         return result;
     }
 
@@ -57,7 +58,8 @@ internal sealed class DeleteTopicsHandler(MetadataDriver driver) : ControllerHan
         var rights = new KeptTopicRights(
             access.Caller.Principal.ToString(), (operation, name) => Allows(operation, AclResourceType.Topic, name),
             operation => Allows(operation, AclResourceType.Cluster, AclNames.Cluster));
-        ControllerResult<DeleteTopicsResponse> result = turn.Controller.KeptTopics.Decide(request, rights, turn.PartitionQuota);
+        ControllerResult<DeleteTopicsResponse> result =
+            turn.Controller.KeptTopics.Decide(request, rights, turn.PartitionQuota, turn.Now, turn.NextOffset);
 
         // One permission may stand in for another, so only the denial that has decided is logged.
         if ((ErrorCode)result.Response.Responses[0].ErrorCode is ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed)

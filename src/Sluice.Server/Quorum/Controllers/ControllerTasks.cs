@@ -46,7 +46,7 @@ internal sealed class ControllerTasks
             new ActionTimer(lane =>
             {
                 ElectBestLogs(lane);
-                PurgeExpiredTopics(lane);
+                ReviewKeptTopics(lane);
                 balancer.Turn(lane);
                 voters.Turn(lane);
             }, SessionCheckMs),
@@ -116,10 +116,10 @@ internal sealed class ControllerTasks
         _waits.Look(active.Controller.Brokers.LeaderWaits);
     }
 
-    private void PurgeExpiredTopics(Lane lane)
+    private void ReviewKeptTopics(Lane lane)
     {
-        if (_driver.Active is { Controller.Image.KeptTopics.IsEmpty: false } active)
-            _driver.TryAppend(active.Controller.KeptTopics.PurgeExpired(_standing.ExpiryTimeMs(lane.Now, lane.NowMs)));
+        if (_driver.Active is { } active)
+            _driver.TryAppend(active.Controller.KeptTopics.Review(lane.Now, _standing.ExpiryTimeMs(lane.Now, lane.NowMs)));
     }
 
     private void RemoveExpiredTokens(Lane lane)

@@ -22,6 +22,7 @@ internal sealed class ControllerTurn
 
     private readonly RaftNode _node;
     private readonly AuditTrail? _audit;
+    private readonly MetadataServices _services;
     private (ApiKey Api, Auditor? Auditor) _sender;
     private (RaftMessage Change, Action<ErrorCode, string?> Complete)? _voterChange;
 
@@ -29,6 +30,7 @@ internal sealed class ControllerTurn
     {
         _node = node;
         _audit = services.Audit;
+        _services = services;
         Controller = controller;
         Random = services.Random;
         Now = now;
@@ -56,6 +58,9 @@ internal sealed class ControllerTurn
 
     /// <summary>The wall-clock time in milliseconds since 1970.</summary>
     public long NowMs { get; }
+
+    /// <summary>The wall-clock time of the majority, for times that a later controller compares with its own.</summary>
+    public long AgreedTimeMs => _services.Standing.AgreedTimeMs(Now, NowMs);
 
     /// <summary>The offset that the first record of the decision will get.</summary>
     public long NextOffset => _node.Log.EndOffset;

@@ -43,7 +43,7 @@ internal sealed class NodeRegistration(
             });
         }
 
-        request.Features.Add(new() { Name = KeptTopicsImage.Feature, MaxSupportedVersion = 1 });
+        request.Features.Add(new() { Name = KeptTopicsImage.Feature, MaxSupportedVersion = KeptTopicsImage.VersionWithHolds });
         return request;
     }
 
@@ -80,7 +80,7 @@ internal sealed class NodeRegistration(
             });
         }
 
-        request.Features.Add(new() { Name = KeptTopicsImage.Feature, MaxSupportedVersion = 1 });
+        request.Features.Add(new() { Name = KeptTopicsImage.Feature, MaxSupportedVersion = KeptTopicsImage.VersionWithHolds });
         return request;
     }
 

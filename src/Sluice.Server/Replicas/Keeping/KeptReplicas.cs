@@ -183,10 +183,10 @@ internal sealed class KeptReplicas
                 LeaderEpoch = state.LeaderEpoch,
                 EndOffset = areAllOnline ? LogEnd.Gone : LogEnd.Offline,
             };
-            if (_logs.GetValueOrDefault((topic.Id, index)) is { Directory.IsOffline: false, File: var file })
+            if (_logs.GetValueOrDefault((topic.Id, index)) is { Directory.IsOffline: false, File: var file } log)
             {
                 (replica.LastEpoch, replica.EndOffset, replica.Bytes) = (file.LastEpoch, file.EndOffset, file.Bytes);
-                replica.IsIntact = file.IntactInEpoch == state.LeaderEpoch;
+                replica.IsIntact = state.IsIntact(_services.NodeId, log.Directory.Id, file.IntactInEpoch, file.EndOffset);
                 foreach ((long producerId, short epoch, long firstOffset) in file.OpenTransactions)
                     replica.OpenTransactions.Add(new() { ProducerId = producerId, ProducerEpoch = epoch, FirstOffset = firstOffset });
             }

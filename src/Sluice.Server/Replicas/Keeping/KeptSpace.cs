@@ -1,4 +1,5 @@
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Keeping;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Keeping;
 using Sluice.Storage.Logs;
@@ -21,7 +22,7 @@ internal sealed class KeptSpace(LogDirectory directory, ReplicaServices services
         List<KeptLog> givenUp = [];
         (long bytes, long files) = MeasureShortage();
         if (bytes <= 0 && files <= 0) return givenUp;
-        IEnumerable<IGrouping<Uuid, KeptLog>> byAge = logs.Where(log => log.Directory == directory && topics.Find(log.TopicId) is not null)
+        IEnumerable<IGrouping<Uuid, KeptLog>> byAge = logs.Where(log => log.Directory == directory && MayGiveUp(topics.Find(log.TopicId)))
             .GroupBy(static log => log.TopicId).OrderBy(ofTopic => topics.Find(ofTopic.Key)!.DeletedAtMs);
         foreach (IGrouping<Uuid, KeptLog> ofTopic in byAge.TakeWhile(_ => bytes > 0 || files > 0))
         {
@@ -35,6 +36,9 @@ internal sealed class KeptSpace(LogDirectory directory, ReplicaServices services
         }
         return givenUp;
     }
+
+    /// <summary>A staged topic is deleted only for the moment in which it gets its name back.</summary>
+    private static bool MayGiveUp(KeptTopic? topic) => topic is not null && !KeepingRules.IsStaging(topic.Name);
 
     private (long Bytes, long Files) MeasureShortage()
     {

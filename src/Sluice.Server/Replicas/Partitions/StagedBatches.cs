@@ -59,7 +59,7 @@ internal sealed class StagedBatches(AppendCollector collector) : PartitionWork, 
             {
                 int end = done + Partition.CountForOneAppend(_batches.AsSpan(done.._count));
                 Instant now = collector.Clock();
-                AppendOutcome outcome = _partition!.Append(_batches.AsSpan(done..end), AppendOrigin.Client, null, lane, now, _wake);
+                AppendOutcome outcome = _partition!.AppendOfClient(_batches.AsSpan(done..end), lane, now, _wake);
                 for (; done < end; done++) _owners[done].Outcome = outcome;
             }
         }

@@ -40,7 +40,7 @@ internal sealed class LetterAppend(Partition partition, CoordinatorServices serv
         var wake = new WakeList();
         try
         {
-            _outcome = partition.Append(new Span<BatchAppend>(ref _append), AppendOrigin.Client, null, current, services.Clock(), wake);
+            _outcome = partition.AppendOfClient(new Span<BatchAppend>(ref _append), current, services.Clock(), wake);
             _error = _append.Error;
         }
         finally

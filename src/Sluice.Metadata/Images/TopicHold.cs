@@ -1,0 +1,6 @@
+namespace Sluice.Metadata.Images;
+
+/// <summary>Keeps the clients of a topic waiting while a restored topic is about to replace it. The default holds nothing.</summary>
+/// <param name="Token">The offset in the metadata log at which the hold began.</param>
+/// <param name="Scope">It never shrinks while the token is the same.</param>
+internal readonly record struct TopicHold(long Token, HoldScope Scope);
