@@ -15,6 +15,10 @@ internal sealed class MemoryStore : IRemoteStore
 
     public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The objects without the presence marks of brokers.</summary>
+    public SortedDictionary<string, byte[]> Records =>
+        new(Objects.Where(static one => !IsOfPresence(one.Key)).ToDictionary(), StringComparer.Ordinal);
+
     /// <summary>Gets the name of a method and its key, and decides how the call ends.</summary>
     public Func<string, string, StoreFault> Faults { get; set; } = static (_, _) => StoreFault.None;
 
@@ -24,11 +28,16 @@ internal sealed class MemoryStore : IRemoteStore
     /// <summary>True if somebody has called while holding the lock of a partition.</summary>
     public bool WasUsedUnderLock { get; private set; }
 
+    /// <summary>The listings of anything but presence marks.</summary>
     public int Listings { get; private set; }
+
+    public int PresenceListings { get; private set; }
 
     public long ListedEntries { get; private set; }
 
     public long ReadBytes { get; private set; }
+
+    public static bool IsOfPresence(string key) => key.Contains($"/{PresenceMark.FolderName}", StringComparison.Ordinal);
 
     public void Write(string key, Stream content)
     {
@@ -61,7 +70,8 @@ internal sealed class MemoryStore : IRemoteStore
             let name = one.Key[folder.Length..]
             select name.Contains('/') ? new RemoteEntry(name[..(name.IndexOf('/') + 1)], 0) : new RemoteEntry(name, one.Value.Length);
         Call(nameof(List), folder, () => entries = [.. found.Distinct().Reverse()]);
-        (Listings, ListedEntries) = (Listings + 1, ListedEntries + entries.Length);
+        if (IsOfPresence(folder)) PresenceListings++;
+        else (Listings, ListedEntries) = (Listings + 1, ListedEntries + entries.Length);
         return entries;
     }
 

@@ -66,7 +66,7 @@ internal sealed class SteppedCluster
     public MemoryNetwork Network { get; }
 
     /// <summary>Only nodes with <see cref="MemoryStore.Settings"/> use it.</summary>
-    public MemoryStore Store { get; } = new();
+    public MemoryStore Store { get; init; } = new();
 
     public ListLogger Log { get; } = new();
 

@@ -16,9 +16,10 @@ internal sealed class DeletedTieredTopics
     public const int MaxCount = 20_000;
 
     private readonly ImmutableQueue<Uuid> _oldestFirst;
-    private readonly ImmutableHashSet<Uuid> _ids;
+    private readonly ImmutableSortedSet<Uuid> _ids;
 
-    private DeletedTieredTopics(ImmutableQueue<Uuid> oldestFirst, ImmutableHashSet<Uuid> ids) => (_oldestFirst, _ids) = (oldestFirst, ids);
+    private DeletedTieredTopics(ImmutableQueue<Uuid> oldestFirst, ImmutableSortedSet<Uuid> ids) =>
+        (_oldestFirst, _ids) = (oldestFirst, ids);
 
     public static DeletedTieredTopics Empty { get; } = new([], []);
 

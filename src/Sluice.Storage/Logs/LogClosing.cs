@@ -66,7 +66,9 @@ public sealed class LogClosing
         state.Segments.Active.Finish();
 
         // A log that never had records can be created again. So a node with thousands of them need not wait for the disk.
-        if (state is { LogEndOffset: 0, Version: 0, MayHaveRemovedFiles: false }) return null;
+        // But only its epoch tells a tiered leader from one that has lost its records, and must wait for the store.
+        bool needsEpoch = state is { Settings.IsTiered: true, Epochs.LatestEpoch: >= 0 };
+        if (state is { LogEndOffset: 0, Version: 0, MayHaveRemovedFiles: false } && !needsEpoch) return null;
         var closing = new LogClosing(state);
         if (state.LogEndOffset > state.LogStartOffset || state.Producers.Entries.Count > 0) closing.WriteSnapshot();
         if (closing._hasNewEpochs) state.EpochFile.WriteStaged(state.Epochs.Entries.ToArray(), state.Directory.IsQuickToTruncate);

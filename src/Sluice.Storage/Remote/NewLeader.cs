@@ -8,7 +8,7 @@ namespace Sluice.Storage.Remote;
 /// <param name="IsConfirmed">True if it has led, or has had all committed records of a leader, since its log was opened.</param>
 internal readonly record struct NewLeader(int LeaderEpoch, bool IsUnclean, bool IsConfirmed)
 {
-    /// <summary>True if the log has no records, and nothing shows that it should have none.</summary>
+    /// <summary>True for a <see cref="BlankLog"/>.</summary>
     public bool IsBlank { get; init; }
 
     /// <summary>True after a power cut, and for a log that is shorter than it was, or from a backup.</summary>
@@ -20,13 +20,10 @@ internal readonly record struct NewLeader(int LeaderEpoch, bool IsUnclean, bool 
     /// <summary>Adds what a log shows. Under its lock.</summary>
     public NewLeader With(PartitionLog log) => this with
     {
-        IsBlank = IsBlankLog(log),
-        MayHaveLostEnd = log.FirstLostOffset is not null || log.Opening is { IsRestored: true } or { CleanShutdown: false, IsSameBoot: false },
+        IsBlank = BlankLog.Is(log),
+        MayHaveLostEnd = log.FirstLostOffset is not null
+            || log.Opening is { IsRestored: true } or { CleanShutdown: false, IsSameBoot: false },
         HasOpenRemoteTransaction = log.BeginsRemotely && log.Producers.Any(producer =>
             producer.CurrentTransactionStartOffset >= 0 && producer.CurrentTransactionStartOffset < log.LocalStartOffset),
     };
-
-    /// <summary>A log that has led, or that retention has emptied, still has a leader epoch, and ends where it starts.</summary>
-    public static bool IsBlankLog(PartitionLog log) =>
-        log is { SizeBytes: 0, BeginsRemotely: false } && (log.LatestEpoch < 0 || log.LogStartOffset < log.LogEndOffset);
 }

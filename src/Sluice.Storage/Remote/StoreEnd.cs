@@ -21,7 +21,7 @@ internal sealed class StoreEnd
     {
         using var held = log.Lock.EnterScope();
         (_log, _remote, _own, _version) = (log, remote, Lineage.Of(log.State), log.State.Version);
-        _isBlank = NewLeader.IsBlankLog(log);
+        _isBlank = BlankLog.Is(log);
         DecidedEnd = log.BeginsRemotely ? log.LocalStartOffset : 0;
     }
 
@@ -64,8 +64,7 @@ internal sealed class StoreEnd
             return true;
         }
 
-        // The checkpoints of a lost folder make its log end where it did, with nothing but missing records.
-        if (_isBlank && _own.EndOffset > _own.StartOffset) _log.TruncateFullyAndStartAt(_own.StartOffset, nowMs);
+        if (_isBlank && _own.EndOffset > _own.StartOffset) BlankLog.RestartAt(_log, _own.StartOffset, nowMs);
         _auxState.Apply(nowMs);
         return true;
     }

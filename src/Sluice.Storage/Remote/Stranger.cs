@@ -4,9 +4,12 @@ namespace Sluice.Storage.Remote;
 
 /// <summary>What a broker has seen of one of the <see cref="Strangers"/>.</summary>
 /// <param name="Mark">Its mark.</param>
-/// <param name="WasFirst">True if that was there when this broker wrote its own.</param>
+/// <param name="WasFirst">True if it, or its cluster, was there when this broker wrote its own mark.</param>
 internal sealed record Stranger(PresenceMark Mark, bool WasFirst)
 {
+    /// <summary>With the default patience, that is an hour.</summary>
+    private const int PatiencesForRestart = 30;
+
     /// <summary>The last content that could be read.</summary>
     public PresenceContent? Content { get; init; }
 
@@ -16,11 +19,20 @@ internal sealed record Stranger(PresenceMark Mark, bool WasFirst)
     /// <summary>Since then, by this node's monotonic clock, the store has worked and the content has stayed the same.</summary>
     public Instant? QuietSince { get; init; }
 
-    /// <summary>True if it has not answered in time, so that its process counts as ended.</summary>
-    public bool IsGone { get; init; }
+    /// <summary>For how long that had been so at the last look.</summary>
+    public long QuietMs { get; init; }
 
-    /// <summary>True if operators should hear of it. One change may be a late write of a process that has ended.</summary>
-    public bool IsAlive => !IsGone && Answers >= 2;
+    /// <summary>True if operators should hear of it.</summary>
+    public bool IsAlive => HasShownLife && QuietMs < Mark.PatienceMs;
+
+    /// <summary>
+    /// True if its process counts as ended. One that was first and alive gets much longer, or a restart of the original would let a copy
+    /// of the cluster delete its objects.
+    /// </summary>
+    public bool IsGone => QuietMs >= (long)Mark.PatienceMs * (WasFirst && HasShownLife ? PatiencesForRestart : 1);
+
+    /// <summary>One change may be a late write of a process that has ended.</summary>
+    public bool HasShownLife => Answers >= 2;
 
     /// <summary>Until it has answered, its list of topics may be old.</summary>
     public bool MayHave(Uuid topicId) => !IsGone && (Answers == 0 || Content!.Topics.Contains(topicId));
@@ -29,8 +41,7 @@ internal sealed record Stranger(PresenceMark Mark, bool WasFirst)
     public Stranger After(PresenceContent? content, Instant began, Instant ended)
     {
         if (content is not null && content.Count != Content?.Count)
-            return this with { Content = content, Answers = Content is null ? 0 : Answers + 1, QuietSince = ended, IsGone = false };
-        if (QuietSince is not { } since) return this with { QuietSince = ended };
-        return this with { IsGone = IsGone || began.MsSince(since) >= Mark.PatienceMs };
+            return this with { Content = content, Answers = Content is null ? 0 : Answers + 1, QuietSince = ended, QuietMs = 0 };
+        return QuietSince is { } since ? this with { QuietMs = Math.Max(QuietMs, began.MsSince(since)) } : this with { QuietSince = ended };
     }
 }

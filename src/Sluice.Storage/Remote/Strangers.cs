@@ -28,10 +28,12 @@ internal sealed class Strangers
     public static Strangers After(
         Strangers? before, IReadOnlyDictionary<PresenceMark, PresenceContent?> found, Instant began, Instant ended)
     {
+        // A new mark beside that of an earlier cluster may be the next run of one of its brokers.
+        bool areFirst = before is null || before.All.Any(static one => one is { WasFirst: true, HasShownLife: true, IsGone: false });
         Dictionary<PresenceMark, Stranger> byMark = [];
         foreach ((PresenceMark mark, PresenceContent? content) in found)
         {
-            Stranger known = before?._byMark.GetValueOrDefault(mark) ?? new Stranger(mark, WasFirst: before is null);
+            Stranger known = before?._byMark.GetValueOrDefault(mark) ?? new Stranger(mark, WasFirst: areFirst);
             byMark.Add(mark, known.After(content, began, ended));
         }
 

@@ -203,6 +203,26 @@ public sealed class JournalTests : IDisposable
     }
 
     [Fact]
+    public void A_write_error_that_the_system_has_kept_from_the_last_run_does_not_end_the_start()
+    {
+        Disk.Kill();
+        Disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 1, new DiskFault(DiskFailure.Io), SegmentFiles.Log);
+
+        Assert.Equal("abc", Start(Disk));
+        Assert.Equal("abc", Start(CutPower()));
+    }
+
+    [Fact]
+    public void A_disk_that_still_fails_ends_the_start_and_keeps_the_journal()
+    {
+        Disk.Kill();
+        Disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 2, new DiskFault(DiskFailure.Io), SegmentFiles.Log);
+
+        Assert.Throws<DiskException>(() => Start(Disk));
+        Assert.Single(JournalFile.List(Disk, _fixture.Root));
+    }
+
+    [Fact]
     public void Without_room_for_the_journal_the_segments_are_flushed()
     {
         Disk.Faults = new NthOperationFault(DiskOperationKind.Write, 1, new DiskFault(DiskFailure.Full, DoneBytes: 40), JournalPath);

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Sluice.Server.Replicas.Followers;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Remote;
 
 namespace Sluice.Server.Replicas.Partitions;
 
@@ -58,6 +59,7 @@ internal sealed partial class Partition
         if (!IsFollowing(leaderEpoch)) return true;
         PartitionLog log = _log!;
         if (offset > log.LogEndOffset || log.LogStartOffset == log.LogEndOffset) log.TruncateFullyAndStartAt(offset, nowMs);
+        else if (log.Settings.IsTiered && BlankLog.Is(log)) BlankLog.RestartAt(log, offset, nowMs); // its leader went on from the store
         else if (log.LatestEpoch > leaderEpoch && log.Repair(repair => repair.FindDamagedEpoch(leaderEpoch)) is { } damaged)
             log.TruncateTo(damaged, nowMs);
         else return false;

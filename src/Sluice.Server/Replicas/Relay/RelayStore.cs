@@ -29,7 +29,7 @@ internal sealed class RelayStore
         (_seams, _counters, _folder, _nodeId) = (seams, counters, $"{view.ClusterId}/{FolderName}", view.NodeId);
 
         // The numbers tell this process's objects from those of an earlier run, or of another cluster's broker with the same id.
-        _firstNumber = _number = (int)(view.Image.Cluster.Broker(_nodeId)?.IncarnationId.Low ?? 0);
+        _firstNumber = _number = (int)(view.Image.Cluster.Broker(_nodeId)?.IncarnationId.Low ?? 0) & int.MaxValue;
         Writers = new RemoteLanes(seams.Scheduler, "relay-writer", count: 0, fault);
         Readers = new RemoteLanes(seams.Scheduler, "relay-reader", count: 0, fault);
         Sweepers = new RemoteLanes(seams.Scheduler, "relay-sweeper", count: 0, fault);

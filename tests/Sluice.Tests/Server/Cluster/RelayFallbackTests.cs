@@ -45,7 +45,7 @@ public sealed class RelayFallbackTests : RelayCluster
         Hang(2, "relay-reader");
         Append();
         RunUntil(() => Replica(3)!.Log!.LogEndOffset == 1);
-        Store.Objects.Values.Single()[position] ^= 1;
+        Store.Records.Values.Single()[position] ^= 1;
         Node(2).Process!.Held = null;
         RunFor(600);
 
@@ -205,7 +205,7 @@ public sealed class RelayFallbackTests : RelayCluster
 
         Store.Faults = static (_, _) => StoreFault.None;
 
-        RunUntil(() => Findings(1) is [] && Store.Objects.Count == 0);
+        RunUntil(() => Findings(1) is [] && Store.Records.Count == 0);
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Replication.Relay;
 using Sluice.Server.Replicas.Relay;
+using Sluice.Storage.Remote;
 using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
@@ -61,7 +62,7 @@ public sealed class RelayTests : RelayCluster
         Start();
         byte[] small = Batches.Of("a", "b");
         Write(batch: small);
-        Assert.Equal((2 * small.Length, 0), (Sent(RelayRoute.Small), Store.Objects.Count));
+        Assert.Equal((2 * small.Length, 0), (Sent(RelayRoute.Small), Store.Records.Count));
     }
 
     [Fact]
@@ -75,7 +76,7 @@ public sealed class RelayTests : RelayCluster
 
         AssertEqualReplicas();
         Assert.Equal(0, DirectBytes);
-        Assert.Equal([9 * large.Length, 3 * large.Length], Store.Objects.Values.Select(static bytes => bytes.Length));
+        Assert.Equal([9 * large.Length, 3 * large.Length], Store.Records.Values.Select(static bytes => bytes.Length));
     }
 
     [Fact]
@@ -227,19 +228,19 @@ public sealed class RelayTests : RelayCluster
     {
         Start(settings: ShortRetention);
         Write();
-        string first = Assert.Single(Store.Objects.Keys);
+        string first = Assert.Single(Store.Records.Keys);
         string foreign = first + ".copy";
         Store.Objects[foreign] = [1];
         RunFor(4_000);
-        Assert.Contains(first, Store.Objects.Keys);
+        Assert.Contains(first, Store.Records.Keys);
         RunFor(3_000);
-        Assert.Equal([foreign], Store.Objects.Keys);
+        Assert.Equal([foreign], Store.Records.Keys);
 
         Write();
         Node(1).Kill();
         RunFor(12_000);
 
-        Assert.Equal([foreign], Store.Objects.Keys);
+        Assert.Equal([foreign], Store.Records.Keys);
     }
 
     [Fact]
@@ -249,11 +250,31 @@ public sealed class RelayTests : RelayCluster
         Write();
         Client.DeleteTopic("t");
         RunFor(2_000);
-        Assert.Single(Store.Objects); // the sweep for deleted topics leaves it alone
+        Assert.Single(Store.Records); // the sweep for deleted topics leaves it alone
 
         foreach (SteppedMember member in Nodes.Members) member.Kill();
         foreach (SteppedMember member in Nodes.Members) member.Start();
 
         RunUntil(() => Store.Objects.Count == 0);
+    }
+
+    [Fact]
+    public void Objects_of_another_cluster_stay_while_that_is_alive()
+    {
+        Start(settings: [ShortRetention, ("remote.log.manager.task.interval.ms", "1000")]);
+        string folder = $"{Node(1).Broker!.View.ClusterId}/";
+        string foreign = $"{folder}{RelayStore.FolderName}{new RelayObjectName(CreatedMs: 0, BrokerId: 1, Number: 0)}";
+        string mark = $"{folder}{PresenceMark.FolderName}{new PresenceMark(BrokerId: 1, PatienceMs: 3_000, new Uuid(1, 1))}";
+        Store.Objects[foreign] = [1];
+        Write();
+
+        for (int second = 0; second < 15; second++)
+        {
+            Store.Objects[mark] = PresenceMark.WriteContent(second, []);
+            RunFor(1_000);
+        }
+
+        Assert.Equal([foreign], Store.Records.Keys);
+        RunUntil(() => Store.Records.Count == 0);
     }
 }

@@ -15,6 +15,16 @@ public abstract class TieredCluster
 
     private protected Uuid TopicId { get; set; }
 
+    private protected (string Name, string Value)[] MoreSettings { get; set; } = [];
+
+    private protected (string Name, string Value)[] Settings =>
+    [
+        .. MemoryStore.Settings, .. SteppedTransactions.Settings(), ("log.dirs", "/data,/more"), ("log.segment.bytes", "1048576"),
+        ("remote.log.manager.task.interval.ms", "100"), ("log.retention.check.interval.ms", "100"), ("log.initial.task.delay.ms", "1"),
+        ("share.coordinator.state.topic.num.partitions", "1"), ("share.coordinator.state.topic.replication.factor", "1"),
+        ("share.coordinator.state.topic.min.isr", "1"), .. MoreSettings,
+    ];
+
     private protected MemoryStore Store => Nodes.Store;
 
     private protected int StoredSegments =>
@@ -30,13 +40,7 @@ public abstract class TieredCluster
     /// <summary>Starts a cluster whose topic has each value in a remote segment of its own.</summary>
     private protected void Start(short nodes, params string[] values)
     {
-        Nodes = ClusterFixture.Run(nodes, isDynamic: false,
-        [
-            .. MemoryStore.Settings, .. SteppedTransactions.Settings(), ("log.dirs", "/data,/more"), ("log.segment.bytes", "1048576"),
-            ("remote.log.manager.task.interval.ms", "100"), ("log.retention.check.interval.ms", "100"), ("log.initial.task.delay.ms", "1"),
-            ("share.coordinator.state.topic.num.partitions", "1"), ("share.coordinator.state.topic.replication.factor", "1"),
-            ("share.coordinator.state.topic.min.isr", "1"),
-        ]);
+        Nodes = ClusterFixture.Run(nodes, isDynamic: false, Settings);
         TopicId = Nodes.Members[0].Connect().CreateTopic("t", 1, nodes, ("remote.storage.enable", "true"), ("local.retention.ms", "1"));
         RunUntil(() => Leader is not null);
         Client = Leader!.Connect();

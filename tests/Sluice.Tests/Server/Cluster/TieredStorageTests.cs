@@ -85,7 +85,7 @@ public sealed class TieredStorageTests : TieredCluster
         RunFor(1_000);
         Assert.Equal(("cd", 2), (Read(), StoredSegments));
         Alter(("retention.ms", "100"));
-        RunUntil(() => Store.Objects.Count == 1);
+        RunUntil(() => Store.Records.Count == 1);
         Assert.Equal(ErrorCode.OffsetOutOfRange, (ErrorCode)Client.Fetch("t", 0, 3).ErrorCode);
     }
 
@@ -124,12 +124,13 @@ public sealed class TieredStorageTests : TieredCluster
         Start(1, [.. Enumerable.Repeat("a", 100)]);
         Assert.InRange(Store.ListedEntries, 0, 100 * 50);
         RunFor(1_000);
-        (int listings, long entries) = (Store.Listings, Store.ListedEntries);
+        (int listings, long entries, int looks) = (Store.Listings, Store.ListedEntries, Store.PresenceListings);
 
         RunFor(200 * 100);
 
         Assert.InRange(Store.Listings - listings, 1, 15);
         Assert.InRange(Store.ListedEntries - entries, 200, 200 * 5);
+        Assert.InRange(Store.PresenceListings - looks, 1, 100);
         Client.DeleteTopic("t");
         RunFor(300);
         Assert.Empty(Store.Objects);
@@ -142,8 +143,8 @@ public sealed class TieredStorageTests : TieredCluster
         Alter(("local.retention.ms", "-2"));
         string[] values = [.. "abc".Select(static letter => new string(letter, 600_000))];
         foreach (string value in values) Client.Produce("t", 0, Batches.Of(value));
-        RunUntil(() => Store.Objects.Count == 4);
-        Store.Objects.Values.First(static bytes => bytes.Length > 100)[100] ^= 1;
+        RunUntil(() => Store.Records.Count == 4);
+        Store.Records.Values.First(static bytes => bytes.Length > 100)[100] ^= 1;
 
         Alter(("local.retention.ms", "1"));
         Tier(Batches.Of("d"));
@@ -163,7 +164,7 @@ public sealed class TieredStorageTests : TieredCluster
         RunFor(1_000);
         Assert.Equal((3, 1), (Client.ReadAll("t").Count, StoredSegments));
         Alter(("remote.storage.enable", "false"), ("remote.log.delete.on.disable", "true"));
-        RunUntil(() => Store.Objects.Count == 0);
+        RunUntil(() => Store.Records.Count == 0);
         Assert.Equal([1, -1], Offsets(-2, -5));
         Alter(("remote.storage.enable", "true"), ("remote.log.copy.disable", "false"), ("local.retention.ms", "1"));
         RunUntil(() => Log.LocalStartOffset == 3);
