@@ -121,6 +121,7 @@ internal sealed class ClusterSimulation : IDisposable
         _clients.ReadReplicas(readable);
         StepUntil(() => _clients.HaveReadReplicas && _tiering?.Orphan is null && _relay?.HasOldObjects != true);
         if (_plan.IsCompact) _clients.CheckNewest();
+        _tiering?.LoseAllReplicas();
     }
 
     private void PlayFaults()

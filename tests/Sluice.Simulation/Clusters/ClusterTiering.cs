@@ -6,8 +6,10 @@ using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Records;
 using Sluice.Simulation.Checkers;
+using Sluice.Simulation.Damage;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Remote;
 
@@ -16,10 +18,16 @@ namespace Sluice.Simulation.Clusters;
 /// <summary>
 /// Lets the topics of a run use a store that fails in every way, and damages uploads. The usual clients check that they get each
 /// acknowledged record. In the end, all replicas must show the same records, also after unclean elections, and the store has no orphans.
+/// The objects of another cluster must stay.
 /// </summary>
 internal sealed class ClusterTiering(ClusterWorld world)
 {
     public const string Enable = "remote.storage.enable";
+
+    /// <summary>Its author had the shortest metadata log, and its topic is unknown.</summary>
+    private static readonly string OfOtherCluster =
+        ObjectNames.FolderOf($"{SteppedNode.ClusterId}", new TopicPartition(ClusterPlan.Topic, 0), new Uuid(1, 1))
+        + new StartMark(1, new ObjectAuthor(LeaderEpoch: 0, MetadataOffset: 0));
 
     private readonly Prng _random = world.Random.Stream("store");
     private readonly MemoryStore _store = world.Cluster.Store;
@@ -50,6 +58,7 @@ internal sealed class ClusterTiering(ClusterWorld world)
             if (admin.AlterTopic(topic, (Enable, "true")) is var error and not ErrorCode.None)
                 throw new ViolationException("unexpected-answer", $"tiering for {topic} gets {error}");
         }
+        _store.Objects[OfOtherCluster] = [1];
         _store.Interleave = world.Cluster.Scheduler.Interleave;
         _store.Faults = DrawFault;
         if (world.Trace.IsOn) world.Cluster.Log.Level = LogLevel.Information;
@@ -73,6 +82,8 @@ internal sealed class ClusterTiering(ClusterWorld world)
     {
         if (_store.WasUsedUnderLock) throw new ViolationException("disk-under-lock", "the store was used under a lock");
         if (world.Cluster.Log.Lines.FirstOrDefault(IsUnexpectedFailure) is { } line) throw new ViolationException("error-logged", line);
+        if (!_store.Objects.ContainsKey(OfOtherCluster))
+            throw new ViolationException("lost-write", "another cluster's object was deleted");
         _store.Interleave = null;
         foreach (ClusterPartition partition in partitions)
         {
@@ -86,6 +97,54 @@ internal sealed class ClusterTiering(ClusterWorld world)
             }
         }
     }
+
+    /// <summary>
+    /// The last step of a run: all replicas of a partition lose their folders, which are recreated as the manual says. The partition must
+    /// go on at the end of the store, with the same batches and no open transaction, although the store fails at first.
+    /// </summary>
+    public void LoseAllReplicas()
+    {
+        var name = new TopicPartition(ClusterPlan.Topic, 0);
+        PartitionLog[] before = FindLogs(name);
+        if (!before[0].Settings.IsTiered) return;
+        long storedEnd = before.Max(static log => log.BeginsRemotely ? log.LocalStartOffset : 0);
+        Dictionary<long, (int Epoch, uint Crc)> batches = [];
+        Compare(before[0], broker: 0, batches);
+        if (!world.Damage.HasBegun && world.Cluster.Log.Lines.FirstOrDefault(DamageLedger.IsAlarm) is { } alarm)
+            throw new ViolationException("needless-repair", alarm);
+        world.Damage.OnHarmed();
+        Uuid topicId = world.NewestImage!.Topics.Find(name.Topic)!.Id;
+        foreach (SteppedMember member in world.Cluster.Members) member.Kill();
+        foreach (SteppedMember broker in world.Brokers) Recreate(broker, name, topicId);
+        _faultsOneIn = 1 + _random.NextInt(2);
+        foreach (SteppedMember member in world.Cluster.Members) member.Start();
+        world.Cluster.Scheduler.RunFor(_random.NextInt(10_000), int.MaxValue);
+        Heal();
+
+        if (!world.Cluster.RunUntil(HasGoneOn, maxMs: 120_000))
+            throw new ViolationException("stuck", $"{name} does not go on from offset {storedEnd} of the store");
+        world.CheckNodes();
+        foreach (long offset in batches.Keys.Where(offset => offset >= storedEnd)) batches.Remove(offset);
+        foreach (PartitionLog log in FindLogs(name)) Compare(log, broker: 0, batches);
+        if (storedEnd > 0) world.Tally.Count(Counter.LostTieredPartitions);
+
+        bool HasGoneOn() => world.AreServing && world.AreAllInSync && FindLogs(name) is [var first, ..] logs
+            && Array.TrueForAll(logs, log => log.LastStableOffset == first.LogEndOffset && log.LogEndOffset >= storedEnd)
+            && world.Brokers.Any(broker => broker.Broker!.View.Topics.Find(name.Topic)?[name.Partition]?.Leader is not null);
+    }
+
+    private static void Recreate(SteppedMember broker, TopicPartition name, Uuid topicId)
+    {
+        foreach (string folder in broker.LogDirs.Select(directory => $"{directory}/{name}").Where(broker.Disk.DirectoryExists))
+        {
+            broker.Disk.DeleteDirectory(folder);
+            broker.Disk.CreateDirectory(folder);
+            new PartitionMetadataFile(broker.Disk, $"{folder}/{PartitionMetadataFile.Name}").WriteUnsynced(topicId);
+        }
+    }
+
+    private PartitionLog[] FindLogs(TopicPartition name) =>
+        [.. world.Brokers.Select(broker => broker.Broker?.View.Topics.Find(name.Topic)?[name.Partition]?.Log).OfType<PartitionLog>()];
 
     /// <summary>A node survives any failure of its work with the store, but logs the stack of one that is its own fault.</summary>
     private static bool IsUnexpectedFailure(string line) =>
@@ -126,8 +185,10 @@ internal sealed class ClusterTiering(ClusterWorld world)
 
     private bool IsOrphan(string key)
     {
-        if (ClusterRelay.Owns(key)) return false;
+        if (ClusterRelay.Owns(key) || key == OfOtherCluster) return false;
         string[] parts = key.Split('/');
+        if (PresenceMark.Parse(parts[2]) is { } mark)
+            return world.NewestImage!.Cluster.Broker(mark.BrokerId)?.IncarnationId != mark.IncarnationId;
         if (world.NewestImage!.Topics.Find(ObjectNames.ParseTopicId($"{parts[1]}/")!.Value) is not { } topic) return true;
         if ((SegmentName.Parse(parts[2], ObjectNames.Segment) ?? SegmentName.Parse(parts[2], ObjectNames.Done)) is not { } name)
             return false;

@@ -86,6 +86,7 @@ internal enum Counter
     StoreWrites,
     StoreReads,
     StoreFaults,
+    LostTieredPartitions,
     RelayReads,
     Steps,
     Interleavings,
