@@ -9,6 +9,7 @@ using Sluice.Scenarios.Migration;
 using Sluice.Scenarios.Mirroring;
 using Sluice.Scenarios.Moves;
 using Sluice.Scenarios.Outages;
+using Sluice.Scenarios.Power;
 using Sluice.Scenarios.Queues;
 using Sluice.Scenarios.Tiering;
 using Sluice.TestKit.Histories;
@@ -27,6 +28,7 @@ internal static class Program
     private static Task<int> Main(string[] words) => words switch
     {
         ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
+        ["power", .. var options] => PowerCampaign.RunAsync(options),
         ["uploads", .. var options] => UploadCampaign.RunAsync(options),
         ["damage", .. var options] => DamageCampaign.RunAsync(options),
         [("grow" or "years") and var kind, .. var options] => GrowCampaign.RunAsync(kind, options),
