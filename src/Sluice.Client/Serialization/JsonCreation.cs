@@ -12,6 +12,7 @@ namespace Sluice.Serialization;
 /// one comes a constructor without parameters, even a private one, and then the longest one whose parameters are all members. A type that
 /// writes all its fields needs none.
 /// </summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = ThrowsIfTrimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = ThrowsIfTrimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = ThrowsIfTrimmed)]
 internal sealed class JsonCreation

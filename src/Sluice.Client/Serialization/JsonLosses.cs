@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Sluice.Serialization;
@@ -16,7 +15,6 @@ internal sealed class JsonLosses(JsonContracts contracts, JsonForm form)
     /// <summary>A struct is nothing but its fields, so one that loses any is another value. That alone is refused.</summary>
     public static void GuardStructs(JsonTypeInfo contract, JsonContracts contracts)
     {
-        Type type = contract.Type;
         var plan = new JsonReadBack(contract, contracts);
         // A struct that is computed from other members is never read, and so is written without this guard.
         foreach (JsonUnsetMember member in plan.Unset.Where(static one => one is { IsAutomatic: false, Setter: null, Fields: [] }))
@@ -30,12 +28,12 @@ internal sealed class JsonLosses(JsonContracts contracts, JsonForm form)
         contract.OnSerializing += value =>
         {
             if (isProven) return;
-            if (plan.FindLost(value) is { } lost)
+            if (plan.FindLost(value, out bool isDefault) is { } lost)
             {
-                throw UnfitTypes.Refuse(type, $"has no member that restores its field {lost.Name}, so a reader would get another value. "
-                    + "Add a JsonConverter for it, mark a constructor with [JsonConstructor], or send its text instead.");
+                throw UnfitTypes.Refuse(contract.Type, $"has no member that restores its field {lost.Name}, so a reader would get another "
+                    + "value. Add a JsonConverter for it, mark a constructor with [JsonConstructor], or send its text instead.");
             }
-            isProven = plan.Unnamed.Length <= 1 && plan.Unshown is null && !value.Equals(RuntimeHelpers.GetUninitializedObject(type));
+            isProven = plan.Unnamed.Length <= 1 && plan.Unshown is null && !isDefault;
         };
     }
 

@@ -13,6 +13,7 @@ namespace Sluice.Serialization;
 /// Reads the members of a type that have neither a public setter nor a parameter. What can't be stored is passed over, as System.Text.Json
 /// does. Reading fails only for a struct that senders refuse, or for a member that a native program has named at its start.
 /// </summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = SaidAtStart)]
 [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = SaidAtStart)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = SaidAtStart)]
 internal sealed class JsonReadBack
@@ -81,9 +82,10 @@ internal sealed class JsonReadBack
     public bool IsBlind(JsonUnsetMember member) => !member.IsCertain && IsBlind(member.Member.DeclaringType!);
 
     /// <summary>Copies a struct as a reader would, and returns a field that is lost, or null.</summary>
-    public FieldInfo? FindLost(object value)
+    public FieldInfo? FindLost(object value, out bool isDefault)
     {
         object copy = RuntimeHelpers.GetUninitializedObject(_contract.Type);
+        isDefault = copy.Equals(value);
         Values values = [.. Unset.Select(member => (member, member.Property.Get!(value)))];
         values.RemoveAll(one => StoresAtOnce(copy, one.Member, one.Value));
         Settle(copy, values);
