@@ -32,9 +32,9 @@ internal static class Commands
 
     public static DbCommand With(this DbCommand command, string name, bool value) => command.With(name, DbType.Boolean, value);
 
-    public static DbCommand With(this DbCommand command, StoredEvent added) => command
-        .With("@topic", added.Topic).With("@key", added.Key).With("@value", added.Value).With("@headers", added.Headers)
-        .With("@hash", added.KeyHash);
+    public static DbCommand With(this DbCommand command, StoredEvent added, string suffix = "") => command
+        .With($"@topic{suffix}", added.Topic).With($"@key{suffix}", added.Key).With($"@value{suffix}", added.Value)
+        .With($"@headers{suffix}", added.Headers).With($"@hash{suffix}", added.KeyHash);
 
     /// <summary>Comes after the parameters.</summary>
     public static DbCommand For(this DbCommand command, OutboxDialect dialect)

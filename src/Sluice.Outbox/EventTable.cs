@@ -11,20 +11,24 @@ internal sealed class EventTable(OutboxOptions options)
     public const int MaxBatchBytes = 8 << 20;
 
     private const int MaxCount = 100_000;
+    private const string Savepoint = "sluice_events";
 
-    private readonly string _prefix = options.TablePrefix;
+    private readonly string _prefix = options.Prefix;
     private readonly OutboxDialect _sql = options.Dialect;
 
     /// <summary>
     /// Takes the lock of the key, and only then the sequence number. The lock ends after the commit has become visible. So the numbers of a
     /// key are in the order of the commits, and whoever sees an event also sees the unpublished ones before it.
     /// </summary>
-    public async Task InsertAsync(DbTransaction transaction, StoredEvent added, CancellationToken cancellationToken)
+    public async Task InsertAsync(DbTransaction transaction, IReadOnlyList<StoredEvent> added, CancellationToken cancellationToken)
     {
         try
         {
-            await transaction.CreateCommand(_sql.InsertEvent(_prefix)).With(added).For(_sql)
-                .RunAsync(cancellationToken).ConfigureAwait(false);
+            DbCommand[] commands = [.. _sql.InsertEvents(transaction, options, added)];
+            if (commands.Length > 1 && _sql.HasSavepoints(transaction))
+                await RunAllOrNoneAsync(transaction, commands, cancellationToken).ConfigureAwait(false);
+            else
+                await RunAsync(commands, cancellationToken).ConfigureAwait(false);
         }
         catch (DbException failure) when (_sql.Explain(failure) is { } explained)
         {
@@ -59,6 +63,34 @@ internal sealed class EventTable(OutboxOptions options)
 
     /// <summary>In SQLite, a column that was corrected by hand may hold text. That must not be taken for null.</summary>
     private static byte[]? GetBytes(DbDataReader row, int column) => row.IsDBNull(column) ? null : row.GetFieldValue<byte[]>(column);
+
+    private async Task RunAsync(DbCommand[] commands, CancellationToken cancellationToken)
+    {
+        foreach (DbCommand command in commands) await command.For(_sql).RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Otherwise, a caller that tries again in the same transaction would store some events twice.</summary>
+    private async Task RunAllOrNoneAsync(DbTransaction transaction, DbCommand[] commands, CancellationToken cancellationToken)
+    {
+        await transaction.SaveAsync(Savepoint, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await RunAsync(commands, cancellationToken).ConfigureAwait(false);
+            await transaction.ReleaseAsync(Savepoint, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            try
+            {
+                await transaction.RollbackAsync(Savepoint, CancellationToken.None).ConfigureAwait(false);
+            }
+            catch (Exception ended) when (ended is DbException or InvalidOperationException)
+            {
+                // The first failure has ended the whole transaction, and says why.
+            }
+            throw;
+        }
+    }
 
     private async Task<List<StoredEvent>> ReadAsync(DbConnection connection, string query, CancellationToken cancellationToken)
     {

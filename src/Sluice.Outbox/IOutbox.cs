@@ -12,12 +12,13 @@ public interface IOutbox
     /// <summary>Serializes an event and stores it as a part of the transaction. It needs no broker.</summary>
     /// <remarks>
     /// The call waits for other open transactions that have added an event with the same topic and key, as an update of a row does.
+    /// Several calls can therefore deadlock, which <see cref="OutboxBatchExtensions.AddAllAsync"/> avoids.
     /// Events without a key don't wait, and have no order. Unless a header names its type, an event that is neither text nor bytes gets
     /// the header <c>event-type</c>, by which <c>MapEvents</c> finds its handler. Its record has the time of this call.
     /// </remarks>
     /// <returns>The id of the event.</returns>
     /// <exception cref="ArgumentException">The event could never be sent. The transaction is unchanged.</exception>
-    /// <exception cref="InvalidOperationException">The transaction has ended.</exception>
+    /// <exception cref="InvalidOperationException">The transaction has ended, or no relay reads its database.</exception>
     Task<Guid> AddAsync<TKey, TValue>(
         DbTransaction transaction,
         string topic,

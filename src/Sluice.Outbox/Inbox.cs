@@ -41,14 +41,14 @@ internal sealed class Inbox(OutboxOptions options) : IInbox
     public async Task<bool> DeleteOldAsync(CancellationToken cancellationToken)
     {
         using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        DbCommand delete = connection.CreateCommand(_sql.DeleteOldIds(options.TablePrefix, RowsAtOnce))
+        DbCommand delete = connection.CreateCommand(_sql.DeleteOldIds(options.Prefix, RowsAtOnce))
             .With("@retention", (long)options.InboxRetention.TotalMilliseconds).For(_sql);
         return await delete.RunAsync(cancellationToken).ConfigureAwait(false) == RowsAtOnce;
     }
 
     private async Task AddAsync(DbTransaction transaction, string consumer, string[] ids, HashSet<string> added, CancellationToken token)
     {
-        using DbCommand insert = transaction.CreateCommand(_sql.AddToInbox(options.TablePrefix, ids.Length)).With("@consumer", consumer);
+        using DbCommand insert = transaction.CreateCommand(_sql.AddToInbox(options.Prefix, ids.Length)).With("@consumer", consumer);
         for (int i = 0; i < ids.Length; i++) insert.With($"@id{i}", ids[i]);
         using DbDataReader row = await insert.For(_sql).ExecuteReaderAsync(token).ConfigureAwait(false);
         do

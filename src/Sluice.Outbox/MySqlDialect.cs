@@ -13,15 +13,17 @@ internal sealed class MySqlDialect() : SqlDialect(
     sequence: "bigint not null auto_increment primary key",
     bytes: "longblob",
     nowMs: "(timestampdiff(microsecond, '1970-01-01', utc_timestamp(6)) div 1000)",
-    lockFunction: null,
-    preamble: "set autocommit = 1; set transaction isolation level read committed;",
-    findTable: static name => $"select 1 from information_schema.tables where table_schema = database() and table_name = '{name}'")
+    preamble: "set autocommit = 1; set transaction isolation level read committed;")
 {
     /// <summary>Consumer and id together must fit into the 3,072 bytes of an index.</summary>
     private const int MaxInboxTextBytes = 1500;
 
     /// <summary>Keys share this many locks, so that their table has a limit and needs no cleaning. All versions must agree on it.</summary>
     private const long LockCount = 1 << 22;
+
+    private const int RowsAtOnce = 2000;
+    private const int LocksAtOnce = 5000;
+    private const int MaxCommandBytes = 1_000_000;
 
     private const string Savepoint = "sluice_needs_a_transaction";
 
@@ -68,6 +70,10 @@ internal sealed class MySqlDialect() : SqlDialect(
             expires_ms bigint not null) engine = InnoDB character set utf8mb4 collate utf8mb4_bin;
         """;
 
+    public override string FindTables(string prefix) =>
+        "select 1 from information_schema.tables "
+        + $"where table_schema = {DatabaseOf(prefix)} and table_name = '{WithoutSchema(prefix)}_relay'";
+
     /// <summary>The lock of the key is a row, because the named locks of MySQL don't end with a transaction.</summary>
     public override string InsertEvent(string prefix) => $"""
         {RequireTransaction}
@@ -106,6 +112,38 @@ internal sealed class MySqlDialect() : SqlDialect(
             (parameter.DbType, parameter.Value) = (DbType.Binary, Encoding.UTF8.GetBytes((string)parameter.Value!));
     }
 
+    internal override string Qualify(string schema, string prefix) => $"`{schema}`.{prefix}";
+
+    internal override string IdentifyTables(string prefix) => $"select hex(concat_ws(' ', @@hostname, @@port, {DatabaseOf(prefix)}))";
+
+    internal override bool HasSavepoints(DbTransaction transaction) => true;
+
+    /// <summary>No command is much larger than the largest event, for which <c>max_allowed_packet</c> has to suffice anyway.</summary>
+    internal override IEnumerable<DbCommand> InsertEvents(
+        DbTransaction transaction, OutboxOptions options, IReadOnlyList<StoredEvent> events)
+    {
+        string prefix = options.Prefix, lastLocks = "";
+        if (events is [var only])
+        {
+            yield return transaction.CreateCommand(InsertEvent(prefix)).With(only);
+            yield break;
+        }
+        foreach (string[] ids in EventBatches.SortLocks(events, LockCount - 1).Chunk(LocksAtOnce))
+        {
+            if (lastLocks != "") yield return transaction.CreateCommand(RequireTransaction + lastLocks);
+            lastLocks = $"insert into {prefix}_locks (id) values ({string.Join("),(", ids)}) on duplicate key update id = id;";
+        }
+        foreach (List<StoredEvent> batch in EventBatches.Split(events, RowsAtOnce, Math.Min(options.MaxEventBytes, MaxCommandBytes)))
+        {
+            yield return transaction.CreateCommand($"""
+                {RequireTransaction} {lastLocks}
+                insert into {prefix}_outbox (topic, `key`, value, headers, key_hash, added_ms)
+                values {EventBatches.Rows(batch.Count, _ => NowMs)}
+                """).WithRows(batch);
+            lastLocks = "";
+        }
+    }
+
     internal override void CheckInboxText(string text, string parameter)
     {
         int bytes = Encoding.UTF8.GetByteCount(text);
@@ -132,4 +170,7 @@ internal sealed class MySqlDialect() : SqlDialect(
         await transaction.CreateCommand(DeleteEvents(prefix, sequences)).RunAsync(token).ConfigureAwait(false);
         await transaction.CommitAsync(token).ConfigureAwait(false);
     }
+
+    /// <summary>In MySQL, a schema is a database.</summary>
+    private static string DatabaseOf(string prefix) => SchemaOf(prefix)?.Replace('`', '\'') ?? "database()";
 }

@@ -4,12 +4,16 @@ namespace Sluice.Outbox;
 
 /// <summary>The SQL of one kind of database. Derive from it for a database that has no <c>Use</c> method of its own.</summary>
 /// <remarks>
-/// Each method returns the text of one command, and gets <see cref="OutboxOptions.TablePrefix"/>. Times are milliseconds since 1970 by the
-/// database's clock. Only <see cref="InsertEvent"/> and <see cref="AddToInbox"/> run in the application's transactions. Each query of the
+/// Each method returns the text of one command, and gets <see cref="OutboxOptions.TablePrefix"/>. If there is an
+/// <see cref="OutboxOptions.Schema"/>, that and a dot come before it. Times are milliseconds since 1970 by the database's clock.
+/// Only <see cref="InsertEvent"/> and <see cref="AddToInbox"/> run in the application's transactions. Each query of the
 /// others must see one snapshot of the committed rows: a scan that skips locked rows can miss an event and still find the next of its key.
 /// </remarks>
 public abstract class OutboxDialect
 {
+    /// <summary>A relay whose lease has expired within a day is expected back.</summary>
+    private protected const long RecentMs = 24 * 60 * 60 * 1000;
+
     /// <summary>Creates the tables that are missing. The one that <see cref="FindTables"/> looks for comes last.</summary>
     public abstract string CreateTables(string prefix);
 
@@ -67,6 +71,25 @@ public abstract class OutboxDialect
     {
     }
 
+    internal virtual string Qualify(string schema, string prefix) => $"{schema}.{prefix}";
+
+    /// <summary>
+    /// Returns the commands that store events. They lock the keys in an order that is the same in all instances, and number the events of
+    /// a key in the given order. A single command stores all its events or none.
+    /// </summary>
+    internal virtual IEnumerable<DbCommand> InsertEvents(
+        DbTransaction transaction, OutboxOptions options, IReadOnlyList<StoredEvent> events) =>
+        events.OrderBy(static one => one.KeyHash).Select(one => transaction.CreateCommand(InsertEvent(options.Prefix)).With(one));
+
+    /// <summary>Returns a query whose value is the same on all connections that reach the same tables, or null if there is none.</summary>
+    internal virtual string? IdentifyTables(string prefix) => null;
+
+    /// <summary>Returns a query that has a row if a relay has lately read the tables.</summary>
+    internal virtual string FindRecentLease(string prefix) => FindTables(prefix);
+
+    /// <summary>Not each driver that has savepoints says so.</summary>
+    internal virtual bool HasSavepoints(DbTransaction transaction) => transaction.SupportsSavepoints;
+
     /// <summary>Throws if the inbox could not tell this text from a longer one.</summary>
     internal virtual void CheckInboxText(string text, string parameter)
     {
@@ -77,4 +100,9 @@ public abstract class OutboxDialect
 
     internal virtual Task DeleteEventsAsync(DbConnection connection, string prefix, long[] sequences, CancellationToken token) =>
         connection.CreateCommand(DeleteEvents(prefix, sequences)).For(this).RunAsync(token);
+
+    /// <summary>Returns the schema as <see cref="Qualify"/> has quoted it, or null.</summary>
+    private protected static string? SchemaOf(string prefix) => prefix.Split('.') is [var schema, _] ? schema : null;
+
+    private protected static string WithoutSchema(string prefix) => prefix.Split('.')[^1];
 }

@@ -18,4 +18,8 @@ internal static partial class OutboxLog
     [LoggerMessage(9203, LogLevel.Warning, "SLU5205 The outbox could not {Work} (attempt {Attempt}), and keeps trying. Check the database. "
         + "{Reason}")]
     public static partial void DatabaseFailed(this ILogger log, string work, long attempt, string reason);
+
+    [LoggerMessage(9205, LogLevel.Warning, "SLU5213 Events are added in the database \"{Database}\" of \"{Server}\", whose tables are not "
+        + "those of this outbox. No relay reads them now, and the health check doesn't see them.")]
+    public static partial void NoRelaySeen(this ILogger log, string database, string server);
 }

@@ -16,7 +16,7 @@ internal sealed class OutboxMetrics
     public OutboxMetrics(OutboxOptions options, IMeterFactory meters)
     {
         _table = new(options);
-        _tag = new("db.collection.name", $"{options.TablePrefix}_outbox");
+        _tag = new("db.collection.name", $"{options.Schema}.{options.TablePrefix}_outbox".TrimStart('.'));
         Meter meter = meters.Create("Sluice.Outbox");
         _published = meter.CreateCounter<long>("sluice.outbox.published", "{event}", "Events that a broker has acknowledged.");
         _errors = meter.CreateCounter<long>("sluice.outbox.errors", "{attempt}", "Attempts to send an event that have failed.");

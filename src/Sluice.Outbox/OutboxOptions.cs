@@ -9,6 +9,10 @@ public sealed class OutboxOptions
     /// <remarks>For a client with the key <c>eu-west</c>, the default is <c>sluice_eu_west</c>. Each cluster needs its own.</remarks>
     public string TablePrefix { get; set; } = "sluice";
 
+    /// <summary>The database schema of the tables, such as <c>billing</c>, or null for the default of the connection.</summary>
+    /// <remarks>It is created with the tables. In MySQL, it names a database, which must exist. SQLite has no schemas.</remarks>
+    public string? Schema { get; set; }
+
     /// <summary>Whether the host creates missing tables when it starts. If not, run <see cref="GetSchemaScript"/> in a migration.</summary>
     public bool CreateTables { get; set; } = true;
 
@@ -40,9 +44,12 @@ public sealed class OutboxOptions
 
     internal OutboxDialect Dialect { get; private set; } = null!;
 
+    /// <summary>How the names of the tables begin in a statement.</summary>
+    internal string Prefix => Schema is null ? TablePrefix : Dialect.Qualify(Schema, TablePrefix);
+
     /// <summary>Keeps the events in PostgreSQL. The outbox doesn't dispose of the data source.</summary>
     /// <example><code>options.UsePostgreSql(NpgsqlDataSource.Create(connectionString))</code></example>
-    public OutboxOptions UsePostgreSql(DbDataSource database) => Use(database, SqlDialect.PostgreSql);
+    public OutboxOptions UsePostgreSql(DbDataSource database) => Use(database, new PostgreSqlDialect());
 
     /// <summary>Keeps the events in MySQL from 8.0, or MariaDB from 10.6. The outbox doesn't dispose of the data source.</summary>
     /// <example><code>options.UseMySql(new MySqlDataSource(connectionString))</code></example>
@@ -50,7 +57,7 @@ public sealed class OutboxOptions
 
     /// <summary>Keeps the events in SQLite. The outbox doesn't dispose of the data source.</summary>
     /// <example><code>options.UseSqlite(SqliteFactory.Instance.CreateDataSource("Data Source=shop.db"))</code></example>
-    public OutboxOptions UseSqlite(DbDataSource database) => Use(database, SqlDialect.Sqlite);
+    public OutboxOptions UseSqlite(DbDataSource database) => Use(database, new SqliteDialect());
 
     /// <summary>
     /// Keeps the events in SQL Server from 2016, or in Azure SQL. The database needs <c>ALLOW_SNAPSHOT_ISOLATION</c> or
@@ -73,7 +80,7 @@ public sealed class OutboxOptions
     public string GetSchemaScript()
     {
         Validate();
-        return Dialect.CreateTables(TablePrefix);
+        return Dialect.CreateTables(Prefix);
     }
 
     internal void Validate()
@@ -81,6 +88,8 @@ public sealed class OutboxOptions
         List<ConfigProblem> problems = [];
         Require(Database is not null, nameof(Database), "chosen with UsePostgreSql, UseMySql, UseSqlServer, UseSqlite or Use");
         Require(IsName(TablePrefix), nameof(TablePrefix), "1 to 40 lower-case letters, digits and '_', beginning with a letter");
+        Require(Schema is null || IsSchemaName(Schema), nameof(Schema), "1 to 63 letters, digits, '_' and '-'");
+        Require(Schema is null || Dialect is not SqliteDialect, nameof(Schema), "null with SQLite, which has no schemas");
         Require(MaxEventBytes > 0, nameof(MaxEventBytes), "positive");
         Require(BatchSize is > 0 and <= 10_000, nameof(BatchSize), "between 1 and 10,000");
         Require(DelayDegraded > TimeSpan.Zero, nameof(DelayDegraded), "positive");
@@ -98,6 +107,9 @@ public sealed class OutboxOptions
             if (!holds) problems.Add(new("SLU5201", name, null, ConfigSeverity.Error, $"{name} of the outbox must be {rule}.", null));
         }
     }
+
+    private static bool IsSchemaName(string text) =>
+        text.Length is > 0 and <= 63 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-');
 
     private static bool IsName(string? text) => text is [>= 'a' and <= 'z', ..] and { Length: <= 40 }
         && text.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '_');

@@ -17,6 +17,7 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
     private const int MaxPreparations = 8;
 
     private readonly EventTable _table = new(options);
+    private readonly RelayCheck _relayCheck = new(options, log);
     private readonly ConcurrentDictionary<(Type Type, MessageComponentType Component), object> _serializers = new();
 
     public async Task<Guid> AddAsync<TKey, TValue>(
@@ -27,8 +28,31 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
         Headers? headers = null,
         CancellationToken cancellationToken = default)
     {
+        Guid[] ids = await AddAsync(transaction, [OutboxEvent.Create(topic, key, value, headers)], cancellationToken).ConfigureAwait(false);
+        return ids[0];
+    }
+
+    public async Task<Guid[]> AddAsync(DbTransaction transaction, OutboxEvent[] events, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        if (events.Length == 0) return [];
+        var ids = new Guid[events.Length];
+        var rows = new StoredEvent[events.Length];
+        for (int i = 0; i < events.Length; i++)
+        {
+            ids[i] = Guid.CreateVersion7();
+            rows[i] = await events[i].ToRowAsync(this, ids[i], cancellationToken).ConfigureAwait(false);
+        }
+        await _relayCheck.RequireRelayAsync(transaction, cancellationToken).ConfigureAwait(false);
+        await _table.InsertAsync(transaction, rows, cancellationToken).ConfigureAwait(false);
+        onAdded();
+        return ids;
+    }
+
+    public async ValueTask<StoredEvent> ToRowAsync<TKey, TValue>(
+        Guid id, string topic, TKey? key, TValue? value, Headers? headers, CancellationToken cancellationToken)
+    {
         if (NewTopic.FindNameProblem(topic) is { } problem) throw new ArgumentException($"SLU5203 {problem}", nameof(topic));
-        var id = Guid.CreateVersion7();
         Headers all = Extend(headers, id);
         if (value is not null && !IsSerialized(value) && !all.Any(NamesType)) all.AddEventType(value);
         byte[]? keyBytes = await SerializeAsync(key, new(MessageComponentType.Key, topic, all), cancellationToken).ConfigureAwait(false);
@@ -41,9 +65,7 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
                     + "Split it, or raise this setting, max.request.size of the producer and max.message.bytes of the topic.",
                 nameof(value));
         }
-        await _table.InsertAsync(transaction, added, cancellationToken).ConfigureAwait(false);
-        onAdded();
-        return id;
+        return added;
     }
 
     public Task<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default) => _table.GetStatusAsync(cancellationToken);

@@ -20,7 +20,7 @@ internal sealed class RelayLease(OutboxOptions options, ILogger log)
     {
         using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         long startMs = Environment.TickCount64, durationMs = (long)options.LeaseDuration.TotalMilliseconds;
-        bool isOwner = await connection.CreateCommand(_sql.RenewLease(options.TablePrefix))
+        bool isOwner = await connection.CreateCommand(_sql.RenewLease(options.Prefix))
             .With("@owner", _owner).With("@duration", durationMs).For(_sql).RunAsync(cancellationToken).ConfigureAwait(false) > 0;
         bool wasOwner = Interlocked.Exchange(ref _heldUntilMs, isOwner ? startMs + durationMs : 0) != 0;
         if (isOwner && !wasOwner) log.BecameRelay(_owner);
@@ -33,7 +33,7 @@ internal sealed class RelayLease(OutboxOptions options, ILogger log)
     {
         if (Interlocked.Exchange(ref _heldUntilMs, 0) == 0) return;
         using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        await connection.CreateCommand(_sql.ReleaseLease(options.TablePrefix)).With("@owner", _owner).For(_sql)
+        await connection.CreateCommand(_sql.ReleaseLease(options.Prefix)).With("@owner", _owner).For(_sql)
             .RunAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -4,34 +4,10 @@ namespace Sluice.Outbox;
 /// <param name="sequence">The type of a primary key that grows in the order of the inserts, and never has the same value again.</param>
 /// <param name="bytes">The type for bytes.</param>
 /// <param name="nowMs">The database's time, in milliseconds since 1970. The clocks of the instances may differ.</param>
-/// <param name="lockFunction">Waits for the lock with a number, unless that is null. The transaction then keeps it.</param>
 /// <param name="preamble">Precedes the statements that read or change events outside the application's transactions.</param>
-/// <param name="findTable">Makes a query that returns a row if a table exists.</param>
-internal class SqlDialect(
-    string sequence, string bytes, string nowMs, string? lockFunction, string preamble, Func<string, string> findTable) : OutboxDialect
+internal abstract class SqlDialect(string sequence, string bytes, string nowMs, string preamble) : OutboxDialect
 {
-    /// <summary>All versions that share a database must take the same lock.</summary>
-    private const long CreationLock = 0x536C75696365; // "Sluice"
-
     private const string Columns = "topic, e.key, value, headers, key_hash, sequence, error, blocks_topic, added_ms";
-
-    /// <summary>The size of an outbox changes too fast for the statistics of the query planner, so it is told to use the indexes.</summary>
-    public static SqlDialect PostgreSql { get; } = new(
-        sequence: "bigint generated always as identity (cache 1) primary key",
-        bytes: "bytea",
-        nowMs: "(extract(epoch from statement_timestamp()) * 1000)::bigint",
-        lockFunction: "pg_advisory_xact_lock",
-        preamble: "do 'begin set local enable_seqscan = off; set local enable_sort = off; set local jit = off; end';",
-        findTable: static name => $"select 1 where to_regclass('{name}') is not null");
-
-    /// <summary>SQLite needs no further lock, because only one transaction writes at a time.</summary>
-    public static SqlDialect Sqlite { get; } = new(
-        sequence: "integer primary key autoincrement",
-        bytes: "blob",
-        nowMs: "cast((julianday('now') - 2440587.5) * 86400000 as integer)",
-        lockFunction: null,
-        preamble: "",
-        findTable: static name => $"select 1 from sqlite_master where name = '{name}'");
 
     protected string Sequence => sequence;
 
@@ -59,28 +35,19 @@ internal class SqlDialect(
             failed_ms bigint,
             error text,
             blocks_topic boolean not null default false);
-        create index if not exists {prefix}_outbox_failed on {prefix}_outbox (failed_ms) where failed_ms is not null;
-        create index if not exists {prefix}_outbox_blocked on {prefix}_outbox (key_hash) where failed_ms is not null;
+        create index if not exists {WithoutSchema(prefix)}_outbox_failed on {prefix}_outbox (failed_ms) where failed_ms is not null;
+        create index if not exists {WithoutSchema(prefix)}_outbox_blocked on {prefix}_outbox (key_hash) where failed_ms is not null;
         create table if not exists {prefix}_inbox (
             consumer text not null,
             event_id text not null,
             added_ms bigint not null,
             primary key (consumer, event_id));
-        create index if not exists {prefix}_inbox_added on {prefix}_inbox (added_ms);
+        create index if not exists {WithoutSchema(prefix)}_inbox_added on {prefix}_inbox (added_ms);
         create table if not exists {prefix}_relay (
             id integer primary key,
             owner text not null,
             renewed_ms bigint not null,
             expires_ms bigint not null);
-        """;
-
-    public override string FindTables(string prefix) => findTable($"{prefix}_relay");
-
-    public override string LockCreation(string prefix) => lockFunction is null ? "" : $"select {lockFunction}({CreationLock});";
-
-    public override string InsertEvent(string prefix) => $"""
-        insert into {prefix}_outbox (topic, key, value, headers, key_hash, added_ms)
-        select @topic, @key, @value, @headers, @hash, {NowMs} {(lockFunction is null ? "" : $"from {lockFunction}(@hash)")}
         """;
 
     public override string ReadNewEvents(string prefix, int limit) => $"""
@@ -129,4 +96,6 @@ internal class SqlDialect(
         delete from {prefix}_inbox where (consumer, event_id) in
             (select consumer, event_id from {prefix}_inbox where added_ms < {NowMs} - @retention limit {limit})
         """;
+
+    internal override string FindRecentLease(string prefix) => $"select 1 from {prefix}_relay where expires_ms > {NowMs} - {RecentMs}";
 }

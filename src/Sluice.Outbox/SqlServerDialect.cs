@@ -16,6 +16,13 @@ internal sealed class SqlServerDialect : OutboxDialect
     /// <summary>The server fails to plan a list of many thousand values.</summary>
     private const int RowsAtOnce = 500;
 
+    /// <summary>A command has at most 2,100 parameters.</summary>
+    private const int EventsAtOnce = 400;
+
+    private const int LocksAtOnce = 1000;
+
+    private const string DeclareLock = "declare @result int, @resource nvarchar(255);";
+
     /// <summary>A scan would wait for the rows of open transactions. The server accepts FORCESEEK only in a FROM clause.</summary>
     private const string Seek = "with (forceseek, rowlock, readcommittedlock)";
 
@@ -29,7 +36,7 @@ internal sealed class SqlServerDialect : OutboxDialect
     /// The key of the inbox is a hash, because an index holds only 900 bytes, and comparisons ignore trailing spaces and zeros. No index is
     /// filtered, because that would make writes depend on options of the session.
     /// </summary>
-    public override string CreateTables(string prefix) => $"""
+    public override string CreateTables(string prefix) => CreateSchema(prefix) + $"""
         if object_id(N'{prefix}_outbox', N'U') is null
         begin
             create table {prefix}_outbox (
@@ -67,13 +74,13 @@ internal sealed class SqlServerDialect : OutboxDialect
 
     public override string FindTables(string prefix) => $"select 1 where object_id(N'{prefix}_relay', N'U') is not null";
 
-    public override string LockCreation(string prefix) => Lock($"N'{prefix}_tables'");
+    public override string LockCreation(string prefix) => DeclareLock + Lock($"N'{WithoutSchema(prefix)}_tables'");
 
     public override string InsertEvent(string prefix) => $"""
         {RequireTransaction}
         if @hash is not null
         begin
-            {Lock($"concat(N'{prefix}_outbox ', @hash)")}
+            {DeclareLock}{LockKey(prefix, "@hash")}
         end;
         insert into {prefix}_outbox with (rowlock) (topic, [key], value, headers, key_hash, added_ms)
         values (@topic, @key, @value, @headers, @hash, {NowMs});
@@ -138,9 +145,55 @@ internal sealed class SqlServerDialect : OutboxDialect
         }
     }
 
+    internal override string Qualify(string schema, string prefix) => $"[{schema}].{prefix}";
+
+    internal override string IdentifyTables(string prefix) =>
+        $"select concat(@@servername, ' ', db_name(), ' ', object_id(N'{prefix}_outbox'))";
+
+    internal override string FindRecentLease(string prefix) => $"select 1 from {prefix}_relay where expires_ms > {NowMs} - {RecentMs}";
+
+    internal override bool HasSavepoints(DbTransaction transaction) => true;
+
+    internal override IEnumerable<DbCommand> InsertEvents(
+        DbTransaction transaction, OutboxOptions options, IReadOnlyList<StoredEvent> events)
+    {
+        string prefix = options.Prefix;
+        if (events is [var only])
+        {
+            yield return transaction.CreateCommand(InsertEvent(prefix)).With(only);
+            yield break;
+        }
+        foreach (string[] hashes in EventBatches.SortLocks(events).Chunk(LocksAtOnce))
+        {
+            DbCommand command = transaction.CreateCommand(LockKeys(prefix, hashes.Length));
+            for (int i = 0; i < hashes.Length; i++) command.With($"@hash{i}", hashes[i]);
+            yield return command;
+        }
+        foreach (List<StoredEvent> batch in EventBatches.Split(events, EventsAtOnce, EventTable.MaxBatchBytes))
+            yield return transaction.CreateCommand(InsertRows(prefix, batch.Count)).WithRows(batch);
+    }
+
+    internal static string LockKeys(string prefix, int count) =>
+        RequireTransaction + DeclareLock + string.Concat(Enumerable.Range(0, count).Select(i => LockKey(prefix, $"@hash{i}")));
+
+    /// <summary>Only with ORDER BY does the server promise to number the rows in that order.</summary>
+    internal static string InsertRows(string prefix, int count) => $"""
+        {RequireTransaction}
+        insert into {prefix}_outbox with (rowlock) (topic, [key], value, headers, key_hash, added_ms)
+        select topic, [key], value, headers, key_hash, {NowMs}
+        from (values {EventBatches.Rows(count, static i => $"{i}")}) added (topic, [key], value, headers, key_hash, id) order by id;
+        """;
+
+    private static string CreateSchema(string prefix) =>
+        SchemaOf(prefix) is { } schema ? $"if schema_id(N'{schema[1..^1]}') is null exec (N'create schema {schema}');\n" : "";
+
+    /// <summary>The name has no schema, because an instance that names none may mean the same table.</summary>
+    private static string LockKey(string prefix, string hash) => Lock($"concat(N'{WithoutSchema(prefix)}_outbox ', {hash})");
+
     /// <summary>After a deadlock or a timeout, the procedure only returns a negative number. The transaction must not go on.</summary>
     private static string Lock(string name) => $"""
-        declare @result int, @resource nvarchar(255) = {name};
+
+        set @resource = {name};
         exec @result = sys.sp_getapplock @Resource = @resource, @LockMode = 'Exclusive', @LockOwner = 'Transaction';
         if @result < 0 throw 51205, 'SLU5208 The outbox got no lock, because of a deadlock or a timeout. Repeat the transaction.', 1;
 
