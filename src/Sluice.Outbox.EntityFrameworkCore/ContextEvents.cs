@@ -1,72 +1,91 @@
+using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.Extensions.Logging;
+using Microsoft.EntityFrameworkCore.Update;
 
 namespace Sluice.Outbox.EntityFrameworkCore;
 
-/// <summary>The events of one context, and the transaction that each of them belongs in.</summary>
+/// <summary>Follows the saves and transactions of one context, tells its events what happens, and stores those that are owed.</summary>
 /// <remarks>
-/// A save without a transaction stores them just before it commits its own, so an execution strategy repeats both together. In the
-/// application's transaction, they are stored after the save, because one that fails must leave none behind.
+/// A save without a transaction stores them just before it commits its own. In the application's transaction, they are the last batch of
+/// the save. Either way, a failure undoes the changes too, and comes before the tracker accepts them.
 /// </remarks>
-internal sealed class ContextEvents(DbContext context)
+internal sealed class ContextEvents(DbContext context, IOutbox outbox)
 {
     private static readonly ConditionalWeakTable<DbContext, ContextEvents> All = [];
 
-    private readonly List<PendingEvent> _pending = [];
+    private readonly IDbContextTransactionManager _transactions = context.GetService<IDbContextTransactionManager>();
+    private readonly EventList _events = new(context);
+    private readonly LostChanges _lost = new(context);
+    private UnitOfWork _unit = new(null, null, default);
 
-    // The events whose changes are saved in the application's transaction. It must not commit until they are stored too.
-    private readonly Queue<PendingEvent> _owed = new();
-    private Guid _owedTo;
-
-    // The entities that the last save would have changed, if it has failed.
-    private object[] _unsaved = [];
-
-    // The transaction that the current save has begun by itself, and the events that it has committed.
+    // The current or last save: the transaction that it has begun by itself, its events, and whether they are stored.
     private bool _beginsTransaction;
     private Guid? _ownTransaction;
-    private PendingEvent[] _committed = [];
+    private PendingEvent[] _written = [];
+    private bool _areStored;
+    private bool _hasRedone;
     private AutoTransactionBehavior? _chosenBehavior;
 
-    private IDbContextTransaction? Transaction => context.Database.CurrentTransaction;
+    /// <summary>While this is set, savepoints are those of EF Core, and not those of the application.</summary>
+    public bool IsInSave { get; set; }
 
-    public static ContextEvents Of(DbContext context) => All.GetValue(context, static context => new ContextEvents(context));
+    /// <summary>False if the application has brought its own services. Its events are then stored after the save.</summary>
+    private bool HasLastBatch { get; } = context.Database.IsRelational() && context.GetService<IBatchExecutor>() is OutboxBatchExecutor;
 
-    public static ContextEvents? Find(DbContext? context) =>
-        context is not null && All.TryGetValue(context, out ContextEvents? events) ? events : null;
+    private IDbContextTransaction? Transaction => _transactions.CurrentTransaction;
+
+    /// <summary>Returns null if the context has no outbox.</summary>
+    public static ContextEvents? Of(DbContext? context)
+    {
+        if (context is null) return null;
+        if (All.TryGetValue(context, out ContextEvents? events)) return events;
+        IOutbox? outbox = context.GetService<IDbContextOptions>().FindExtension<OutboxExtension>()?.Outbox;
+        return outbox is null ? null : All.GetValue(context, context => new ContextEvents(context, outbox));
+    }
+
+    public bool IsIn(SharedTransaction shared, DbTransaction transaction) =>
+        _unit.Transaction == shared && Transaction?.GetDbTransaction() == transaction;
+
+    public bool IsOwn(Guid transactionId) => transactionId == _ownTransaction;
 
     /// <summary>Another interceptor may call this in the middle of a save, so it prepares the save as well.</summary>
-    public void Add(PendingEvent added)
+    public void Add(object entity, string topic, Func<(OutboxEvent, object?)> create)
     {
-        if (_pending.Count == 0) ForgetLastSave();
-        if (_unsaved.Length > 0)
-            Forget(pending => pending.IsUndone && pending.Entity == added.Entity, "its change was undone, and a new event replaces it");
-        _pending.Add(added);
-        context.SaveChangesFailed -= OnFailed;
-        context.SaveChangesFailed += OnFailed;
-        RequireTransaction();
+        IUpdateEntry entry = context.FindEntry(entity) ?? throw new InvalidOperationException(
+            $"SLU5210 The context doesn't track this {entity.GetType().Name}. Add, attach or load it before you add its event.");
+        FollowUnit();
+        _unit.HasEvents = true;
+        _lost.Redo(entry, _unit.Saves);
+        RedoOnce();
+        var added = new PendingEvent(entity, entry, topic, _unit, create);
+        if (_unit.CanFail && Tracker.IsChanged(entry.EntityState)) added.NoteOwnChange(new(entry, _unit.Saves), isAfterEarlierWrite: false);
+        _events.Add(added);
+        PrepareSave();
     }
 
     public void OnSaving()
     {
-        Release(_committed); // An interceptor before ours may save again before we hear that the last save has ended.
-        ForgetLastSave();
-        Forget(static pending => pending.IsDetached(), "the context no longer tracks the entity");
-        ThrowIfPartlyUndone();
-        Forget(static pending => pending.IsStillUndone(), "its change was undone after a failed save");
+        FollowUnit();
+        (_beginsTransaction, _ownTransaction, _written, _areStored) = (Transaction is null, null, [], false);
         context.ChangeTracker.StateChanged -= OnChangedAfterFailure;
-        if (_pending.Count == 0)
+        if (_unit.HasEvents) RedoOnce();
+        _events.BeginSave();
+        if (_events.IsEmpty)
         {
             RestoreBehavior();
-            return;
         }
-        if (System.Transactions.Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null)
-            throw new InvalidOperationException("SLU5210 Events can't be stored in a TransactionScope. Use Database.BeginTransaction.");
-        RequireTransaction();
+        else
+        {
+            if (System.Transactions.Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null)
+                throw new InvalidOperationException("SLU5210 Events can't be stored in a TransactionScope. Use Database.BeginTransaction.");
+            PrepareSave();
+        }
+        IsInSave = !HasLastBatch;
     }
 
     /// <summary>Only a transaction in which the save has run a command is its own. Not every failure of a save is reported to us.</summary>
@@ -75,84 +94,205 @@ internal sealed class ContextEvents(DbContext context)
         if (_beginsTransaction) _ownTransaction = Transaction?.TransactionId;
     }
 
-    public async Task OnCommittingAsync(Guid transactionId, CancellationToken cancellationToken)
+    /// <summary>A statement such as ExecuteUpdate, of which the tracker knows nothing.</summary>
+    public void OnDirectWrite()
     {
-        if (transactionId == _ownTransaction) await StoreAllAsync(cancellationToken).ConfigureAwait(false);
-        else await StoreOwedAsync(cancellationToken).ConfigureAwait(false);
+        if (Transaction is null || IsOwn(Transaction.TransactionId)) return;
+        FollowUnit();
+        _unit.HasWrites = true;
     }
 
-    public void OnCommitted(Guid transactionId)
+    public Task OnChangesWrittenAsync(CancellationToken cancellationToken)
     {
-        if (transactionId == _ownTransaction) _committed = [.. _pending];
+        _written = _events.Find(static one => one.State is EventState.Waiting or EventState.LeftOver or EventState.Undone);
+        ILookup<bool, PendingEvent> isEarly = _events.Find(static _ => true).ToLookup(IsEarly);
+        _events.Apply(Moment.ChangesWrittenEarly, isEarly[true]);
+        _events.Apply(Moment.ChangesWritten, isEarly[false]);
+        return StoreOwedAsync(cancellationToken);
     }
 
-    public async Task OnSavedAsync(CancellationToken cancellationToken)
+    public void OnWriteUndone() => UndoWrite(_written);
+
+    /// <summary>Nothing can make the save fail any more, and the tracker is about to accept its changes.</summary>
+    public void OnWriteKept()
     {
-        PendingEvent[] saved = _committed.Length > 0 ? _committed : [.. _pending];
-        bool areStored = _committed.Length > 0 || saved.Length == 0;
-        ForgetLastSave();
-        ForgetFailure();
-        if (!areStored && Transaction is { } transaction)
+        _areStored = true;
+        _lost.Redone.Clear();
+        if (_unit.Transaction is not null)
         {
-            if (_owedTo != transaction.TransactionId) _owed.Clear();
-            _owedTo = transaction.TransactionId;
-            foreach (PendingEvent pending in saved) _owed.Enqueue(pending);
+            EntityChange[] changes = CopyChanges();
+            _events.NoteChanges(changes, _unit);
+            if (changes.Length > 0) _unit.NoteWritten(changes);
+            _unit.NoteWritten(_written);
+            if (_unit.HasGrown) _unit.KeepOnly(context.FindTracked());
         }
-        else if (!areStored)
+        _written = [];
+        FinishWhenAccepted();
+    }
+
+    /// <param name="changeCount">How many entities the save has written.</param>
+    public async Task OnSavedAsync(int changeCount, CancellationToken cancellationToken)
+    {
+        IsInSave = false;
+        _unit.HasWrites |= changeCount > 0;
+        if (!_areStored && !_events.IsEmpty)
         {
-            await context.Database.CreateExecutionStrategy().ExecuteAsync(StoreAloneAsync, cancellationToken).ConfigureAwait(false);
+            if (Transaction is null)
+                await context.Database.CreateExecutionStrategy().ExecuteAsync(StoreAloneAsync, cancellationToken).ConfigureAwait(false);
+            else
+                await StoreAfterSaveAsync(changeCount, cancellationToken).ConfigureAwait(false);
         }
-        ReleaseWhenAccepted(saved);
-        await StoreOwedAsync(cancellationToken).ConfigureAwait(false);
+        else if (_unit.Transaction is not null)
+        {
+            // An interceptor before ours has added these events when the save was over.
+            await OnWorkPausesAsync(cancellationToken).ConfigureAwait(false);
+        }
+        (_unit.Saves, _hasRedone) = (_unit.Saves + 1, false);
+        if (_events.IsEmpty) RestoreBehavior();
     }
 
     /// <summary>Only between a failed save and the next one does an entity become unchanged without having been saved.</summary>
-    private void OnFailed(object? sender, SaveChangesFailedEventArgs failure)
+    public void OnSaveFailed()
     {
-        ForgetFailure();
-        _unsaved = [.. FindChanged().Select(static entry => entry.Entity)];
+        IsInSave = false;
+        if (_events.IsEmpty) return;
+        _events.NoteFailedSave();
+        if (_unit.CanFail) _events.NoteChanges(CopyChanges(), _unit);
+        context.ChangeTracker.StateChanged -= OnChangedAfterFailure;
         context.ChangeTracker.StateChanged += OnChangedAfterFailure;
     }
+
+    public async Task OnCommittingAsync(CancellationToken cancellationToken)
+    {
+        if (_unit.EventInDoubt is { } doubtful)
+        {
+            throw new InvalidOperationException(
+                $"SLU5211 The event of an entity {doubtful.Entity.GetType().Name} for \"{doubtful.Topic}\" was rolled back to a "
+                + "savepoint, but may be about what was written before that. Nothing was committed. Save before you create a savepoint.");
+        }
+        await SaveRedoneAsync(cancellationToken).ConfigureAwait(false);
+        _events.EndWork(_unit);
+        _events.Apply(Moment.ChangesWritten, _events.Find(static one => one.State == EventState.HeldBack));
+        await StoreWithoutSaveAsync(cancellationToken).ConfigureAwait(false);
+        if (_unit.Attempt.EarlierFailures > 0) await _lost.CheckAsync(_unit.Events, int.MaxValue, cancellationToken).ConfigureAwait(false);
+    }
+
+    public void OnCommitted()
+    {
+        _unit.TakeAll();
+        _unit = new(null, null, Attempt.Current);
+        if (_events.IsEmpty) RestoreBehavior();
+    }
+
+    public void OnRolledBack()
+    {
+        NoteOwnChanges();
+        LoseUnit();
+    }
+
+    /// <summary>Events that need no save are stored before a savepoint, so that the database decides which rollback takes them.</summary>
+    public async Task OnWorkPausesAsync(CancellationToken cancellationToken)
+    {
+        if (_events.Find(one => one.State == EventState.Waiting && one.Origin == _unit).Length == 0) return;
+        if (context.ChangeTracker.HasChanges()) return;
+        _events.EndWork(_unit);
+        await StoreWithoutSaveAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public void OnSavepoint() => _unit.NoteSavepoint();
+
+    public void OnRolledBackToSavepoint()
+    {
+        NoteOwnChanges();
+        PendingEvent[] addedSince = _events.Find(one => one.Origin == _unit && one.SavepointsBefore == _unit.Savepoints);
+        foreach (PendingEvent one in addedSince) one.IsCutOff = true;
+        (List<EntityChange> changes, List<PendingEvent> events) = _unit.TakeSinceSavepoint();
+        _lost.Add(changes, events, attempt: default);
+        _unit.EventInDoubt ??= events.Find(one =>
+            one.Origin == _unit && one.SavepointsBefore < _unit.Savepoints && (one.Changes is null || one.MayBeAboutEarlierWrites));
+        UndoWrite([.. events, .. addedSince]);
+    }
+
+    /// <summary>
+    /// EF Core tells no interceptor that a transaction was disposed of, or that an attempt has failed. So each step looks.
+    /// </summary>
+    public void FollowUnit()
+    {
+        SharedTransaction? shared = Transaction is { } current ? SharedTransaction.Of(current.GetDbTransaction()) : null;
+        bool isSameTransaction = shared == _unit.Transaction && Transaction?.TransactionId == _unit.TransactionId;
+        if (isSameTransaction && (shared is null ? Attempt.Current == _unit.Attempt : !_unit.Attempt.IsBeingRepeated)) return;
+
+        if (_unit.Transaction is not null) LoseUnit();
+        (_unit, _hasRedone) = (new(shared, Transaction?.TransactionId, Attempt.Current), false);
+        if (shared is not null && !shared.Members.Contains(this)) shared.Members.Add(this);
+        _lost.Redone.Clear();
+        _events.Repeat(_lost.TakeEventsToRepeat());
+        _events.Apply(Moment.OriginFailed, _events.Find(static one => one.HasOriginFailed));
+    }
+
+    private void LoseUnit()
+    {
+        _unit.IsRolledBack = true;
+        (List<EntityChange> changes, List<PendingEvent> events) = _unit.TakeAll();
+        _lost.Add(changes, events, _unit.Attempt);
+        UndoWrite(_events.Find(static _ => true));
+        _unit = new(null, null, Attempt.Current);
+    }
+
+    private void UndoWrite(PendingEvent[] events)
+    {
+        _events.Apply(Moment.WriteUndone, events);
+        _events.Apply(Moment.OriginFailed, events.Where(static one => one.HasOriginFailed));
+    }
+
+    private bool IsEarly(PendingEvent one) => _unit.Transaction is not null && one.HasOriginFailed && _unit.Saves < one.SavesBefore;
+
+    private void RedoOnce()
+    {
+        if (!_hasRedone) _lost.RedoThoseWithoutEvents(_unit.Saves);
+        _hasRedone = true;
+    }
+
+    /// <summary>
+    /// A repeated attempt has made its save before its event showed that the update is needed. Nothing else may be saved.
+    /// </summary>
+    private async Task SaveRedoneAsync(CancellationToken cancellationToken)
+    {
+        if (_lost.Redone.Count == 0 || !context.ChangeTracker.HasChanges()) return;
+        if (!context.FindChanged().TrueForAll(entry => _lost.Redone.Contains(entry.Unwrap())))
+        {
+            throw new InvalidOperationException(
+                "SLU5214 An update of an earlier attempt was rolled back, and is not saved again. Nothing was committed. Call "
+                + "ChangeTracker.Clear() at the beginning of the attempt, or SaveChanges before you commit.");
+        }
+        await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private EntityChange[] CopyChanges() => [.. context.FindChanged().Select(entry => new EntityChange(entry.Unwrap(), _unit.Saves))];
+
+    /// <summary>An entity may have been changed after it got its event.</summary>
+    private void NoteOwnChanges()
+    {
+        foreach (PendingEvent one in _events.Find(one => one.Origin == _unit && one.Changes is null))
+        {
+            if (one.IsTrackedBy(context) && Tracker.IsChanged(one.Entry.EntityState))
+                one.NoteOwnChange(new(one.Entry, _unit.Saves), _unit.HasWritten(one.Entry));
+        }
+    }
+
+    private void OnFailed(object? sender, SaveChangesFailedEventArgs failure) => OnSaveFailed();
 
     private void OnChangedAfterFailure(object? sender, EntityStateChangedEventArgs change)
     {
         if (change.NewState != EntityState.Unchanged) return;
-        foreach (PendingEvent pending in _pending) pending.IsUndone |= pending.Entity == change.Entry.Entity;
+        _events.Apply(Moment.Reloaded, _events.Find(one => one.Entity == change.Entry.Entity));
     }
 
-    /// <summary>This waits for the end of the next save, in which an interceptor after ours may still replace an undone event.</summary>
-    private void ForgetFailure()
+    /// <summary>By default, a save with one statement runs without a transaction. Only the event tells of a concurrency conflict.</summary>
+    private void PrepareSave()
     {
-        _unsaved = [];
-        _pending.ForEach(static pending => pending.IsUndone = false);
-    }
-
-    /// <summary>Only the application knows whether the event of a reloaded order was also about the line that is still added.</summary>
-    private void ThrowIfPartlyUndone()
-    {
-        if (_pending.Find(static pending => pending.IsStillUndone()) is not { } undone) return;
-        if (Array.Find(_unsaved, entity => IsChanged(context.Entry(entity).State)) is not { } left) return;
-        string name = undone.Entity.GetType().Name;
-        throw new InvalidOperationException(
-            $"SLU5211 After a failed save, the change of an entity {name} was undone, but not that of an entity {left.GetType().Name}, "
-            + $"which would be stored without the event for \"{undone.Topic}\". To keep the event, change the {name} again, or call "
-            + $"AddEvent for it again. To give the event up, detach the {name}, or undo the other changes too.");
-    }
-
-    private void Forget(Predicate<PendingEvent> isObsolete, string reason)
-    {
-        List<PendingEvent> obsolete = _pending.FindAll(isObsolete);
-        if (obsolete.Count == 0) return;
-        ILogger log = context.GetService<ILoggerFactory>().CreateLogger("Sluice.Outbox");
-        foreach (PendingEvent pending in obsolete) log.EventForgotten(pending.Entity.GetType().Name, pending.Topic, reason);
-        _pending.RemoveAll(obsolete.ToHashSet().Contains);
-    }
-
-    private void ForgetLastSave() => (_beginsTransaction, _ownTransaction, _committed) = (Transaction is null, null, []);
-
-    /// <summary>By default, a save with one statement runs without a transaction.</summary>
-    private void RequireTransaction()
-    {
+        context.SaveChangesFailed -= OnFailed;
+        context.SaveChangesFailed += OnFailed;
         if (context.Database.AutoTransactionBehavior == AutoTransactionBehavior.Always) return;
         _chosenBehavior = context.Database.AutoTransactionBehavior;
         context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
@@ -164,66 +304,65 @@ internal sealed class ContextEvents(DbContext context)
         _chosenBehavior = null;
     }
 
-    private async Task StoreAllAsync(CancellationToken cancellationToken)
-    {
-        using var generated = new GeneratedValues(FindChanged());
-        foreach (PendingEvent pending in _pending.ToArray())
-            await pending.StoreAsync(Transaction!.GetDbTransaction(), cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>A save that finds no changes begins no transaction.</summary>
+    /// <summary>A save that finds no changes begins no transaction. The commit of this one stores the events.</summary>
     private async Task StoreAloneAsync(CancellationToken cancellationToken)
     {
         using IDbContextTransaction transaction = await context.Database.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
-        await StoreAllAsync(cancellationToken).ConfigureAwait(false);
+        _ownTransaction = transaction.TransactionId;
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The save has had no batches, or no last one of ours. If this fails, the events stay owed.</summary>
+    private async Task StoreAfterSaveAsync(int changeCount, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await OnChangesWrittenAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch when (changeCount > 0)
+        {
+            // The changes are accepted, so a rollback loses them, and must lose their events.
+            foreach (PendingEvent one in _written) one.IsCutOff = true;
+            throw;
+        }
+        OnWriteKept();
+    }
+
+    private async Task StoreWithoutSaveAsync(CancellationToken cancellationToken)
+    {
+        PendingEvent[] owed = _events.Find(static one => one.State == EventState.Owed);
+        await StoreOwedAsync(cancellationToken).ConfigureAwait(false);
+        _unit.NoteWritten(owed);
+        _events.Apply(Moment.Accepted, owed);
     }
 
     private async Task StoreOwedAsync(CancellationToken cancellationToken)
     {
-        if (_owedTo != Transaction?.TransactionId) _owed.Clear();
-        if (_owed.Count == 0) return;
-        using var generated = new GeneratedValues(FindChanged());
-        while (_owed.TryPeek(out PendingEvent? next))
-        {
-            await next.StoreAsync(Transaction!.GetDbTransaction(), cancellationToken).ConfigureAwait(false);
-            _owed.Dequeue();
-        }
+        PendingEvent[] owed = _events.Find(static one => one.State == EventState.Owed);
+        if (owed.Length == 0) return;
+        using var generated = new GeneratedValues(context.FindChanged());
+        OutboxEvent[] made = Array.ConvertAll(owed, static one => one.Create());
+        await _lost.CheckAsync(owed, _unit.Saves, cancellationToken).ConfigureAwait(false);
+        await outbox.AddAllAsync(Transaction!.GetDbTransaction(), made, cancellationToken).ConfigureAwait(false);
+        _events.Apply(Moment.Inserted, owed);
     }
 
     /// <summary>After <c>SaveChanges(false)</c>, the next save repeats the changes unless they are accepted, and so the events.</summary>
-    private void ReleaseWhenAccepted(PendingEvent[] saved)
+    private void FinishWhenAccepted()
     {
-        if (saved.Length == 0) return;
+        PendingEvent[] stored = _events.Find(static one => one.State == EventState.Stored);
+        if (stored.Length == 0) return;
         ChangeTracker tracker = context.ChangeTracker;
-        object? unaccepted = FindChanged().FirstOrDefault()?.Entity;
-        if (unaccepted is null) Release(saved);
+        object? unaccepted = context.FindChanged().FirstOrDefault()?.Entity;
+        if (unaccepted is null) _events.Apply(Moment.Accepted, stored);
         else tracker.StateChanged += OnStateChanged;
 
         void OnStateChanged(object? sender, EntityStateChangedEventArgs change)
         {
-            if (change.Entry.Entity != unaccepted || IsChanged(change.NewState)) return;
+            if (change.Entry.Entity != unaccepted || Tracker.IsChanged(change.NewState)) return;
             tracker.StateChanged -= OnStateChanged;
-            Release(saved);
+            _events.Apply(Moment.Accepted, stored);
+            if (_events.IsEmpty) RestoreBehavior();
         }
-    }
-
-    /// <summary>What was changed only after the save must not be taken for a change that the save has left.</summary>
-    private List<EntityEntry> FindChanged()
-    {
-        ChangeTracker tracker = context.ChangeTracker;
-        bool detectsChanges = tracker.AutoDetectChangesEnabled;
-        tracker.AutoDetectChangesEnabled = false;
-        List<EntityEntry> changed = [.. tracker.Entries().Where(static entry => IsChanged(entry.State))];
-        tracker.AutoDetectChangesEnabled = detectsChanges;
-        return changed;
-    }
-
-    private static bool IsChanged(EntityState state) => state is EntityState.Added or EntityState.Modified or EntityState.Deleted;
-
-    private void Release(PendingEvent[] saved)
-    {
-        if (saved.Length > 0) _pending.RemoveAll(saved.ToHashSet().Contains);
-        if (_pending.Count == 0) RestoreBehavior();
     }
 }

@@ -1,43 +1,64 @@
-using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking;
-using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Update;
 
 namespace Sluice.Outbox.EntityFrameworkCore;
 
-/// <summary>An event that waits for a save, as long as its entity is tracked.</summary>
-internal sealed class PendingEvent
+/// <summary>An event of a context, with its entity and the work in which it was added.</summary>
+/// <param name="create">Returns the event, and its value.</param>
+internal sealed class PendingEvent(
+    object entity, IUpdateEntry entry, string topic, UnitOfWork origin, Func<(OutboxEvent Event, object? Value)> create)
 {
-    private readonly DbContext _context;
+    private (Type? Type, string? Text) _kind;
 
-    // The tracker's own note of the entity. If the tracker is cleared and the same object is added again, that has a new one.
-    private readonly object _tracking;
+    public object Entity => entity;
 
-    public PendingEvent(DbContext context, object entity, string topic, Func<DbTransaction, CancellationToken, Task> storeAsync)
+    public IUpdateEntry Entry => entry;
+
+    public string Topic => topic;
+
+    public EventState State { get; set; }
+
+    public UnitOfWork Origin => origin;
+
+    public int SavesBefore { get; } = origin.Saves;
+
+    public int SavepointsBefore { get; } = origin.Savepoints;
+
+    /// <summary>
+    /// The transaction has gone on without the event's part of it, or the event's change was accepted in one that failed.
+    /// </summary>
+    public bool IsCutOff { get; set; }
+
+    public bool HasOriginFailed => IsCutOff || origin.IsRolledBack || origin.Attempt.HasFailed;
+
+    /// <summary>The change of its entity. If that has none, the changes of the save that the event was part of. Else null.</summary>
+    public EntityChange[]? Changes { get; private set; }
+
+    /// <summary>The event may as well be about something that its transaction had written before these changes.</summary>
+    public bool MayBeAboutEarlierWrites { get; private set; }
+
+    public OutboxEvent Create()
     {
-        (_context, Entity, Topic, StoreAsync) = (context, entity, topic, storeAsync);
-        _tracking = FindTracking() ?? throw new InvalidOperationException(
-            $"SLU5210 The context doesn't track this {entity.GetType().Name}. Add, attach or load it before you add its event.");
+        (OutboxEvent made, object? value) = create();
+        _kind = (value?.GetType(), value as string);
+        return made;
     }
 
-    public Func<DbTransaction, CancellationToken, Task> StoreAsync { get; }
+    /// <summary>Compares events that were created. Their values may differ in ids and times, so only texts are compared whole.</summary>
+    public bool IsLike(PendingEvent other) => topic == other.Topic && _kind == other._kind;
 
-    public object Entity { get; }
+    public bool IsTrackedBy(DbContext context) => context.FindEntry(entity) == entry;
 
-    public string Topic { get; }
-
-    /// <summary>The entity's change was undone after its save had failed. The event counts only if the change is made again.</summary>
-    public bool IsUndone { get; set; }
-
-    public bool IsDetached() => FindTracking() != _tracking;
-
-    public bool IsStillUndone() => IsUndone && _context.Entry(Entity).State == EntityState.Unchanged;
-
-    private object? FindTracking()
+    public void NoteOwnChange(EntityChange change, bool isAfterEarlierWrite)
     {
-        EntityEntry entry = _context.Entry(Entity);
-#pragma warning disable EF1001 // Only the identity of the object is used.
-        return entry.State == EntityState.Detached ? null : entry.GetInfrastructure();
-#pragma warning restore EF1001
+        if (Changes is null) MayBeAboutEarlierWrites = isAfterEarlierWrite;
+        Changes = [change];
+    }
+
+    public void NoteOtherChanges(EntityChange[] changes, bool isAfterEarlierWrite)
+    {
+        if (Changes is [var own] && own.Entry == entry) return;
+        Changes = changes;
+        MayBeAboutEarlierWrites |= isAfterEarlierWrite;
     }
 }

@@ -14,19 +14,21 @@ public static class SluiceDbContextExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(outbox);
-        return options.AddInterceptors(new OutboxInterceptor(outbox));
+        bool hasInterceptors = options.Options.FindExtension<OutboxExtension>() is not null;
+        ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new OutboxExtension(outbox));
+        return hasInterceptors ? options : options.AddInterceptors(new OutboxInterceptor(), new OutboxTransactionInterceptor());
     }
 
     /// <inheritdoc cref="UseOutbox(DbContextOptionsBuilder, IOutbox)"/>
     public static DbContextOptionsBuilder<TContext> UseOutbox<TContext>(this DbContextOptionsBuilder<TContext> options, IOutbox outbox)
         where TContext : DbContext => (DbContextOptionsBuilder<TContext>)((DbContextOptionsBuilder)options).UseOutbox(outbox);
 
-    /// <summary>Adds an event about an entity, which the next <c>SaveChanges</c> that succeeds stores.</summary>
+    /// <summary>Adds an event about an entity, which the next <c>SaveChanges</c> that succeeds stores, or else the commit.</summary>
     /// <remarks>
-    /// The event shares the fate of the entity's changes. After a save that fails, it still waits. If the context stops tracking the
-    /// entity, as after <c>ChangeTracker.Clear()</c>, the event is forgotten. So it is if <c>Reload</c> undoes the change after a
-    /// failed save, unless the entity is changed again and gets no new event. But while other changes of that save are left, the next
-    /// save throws instead. Each forgotten event is logged.
+    /// The event shares the fate of the entity's changes. After a save that fails, it still waits. If the transaction or the attempt in
+    /// which it was added fails, it is forgotten, unless its change is still pending and the entity gets no new event. It is also
+    /// forgotten if the context stops tracking the entity, or if <c>Reload</c> undoes the change after a failed save. Where only a part
+    /// of its changes is left, the next save throws instead.
     /// </remarks>
     /// <param name="entity">An entity that the context tracks. It need not have changed.</param>
     /// <exception cref="InvalidOperationException">The entity is not tracked, or the context has no outbox.</exception>
@@ -45,16 +47,13 @@ public static class SluiceDbContextExtensions
         ArgumentNullException.ThrowIfNull(entity);
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(create);
-        IOutbox outbox = FindOutbox(context) ?? throw new InvalidOperationException(
+        ContextEvents events = ContextEvents.Of(context) ?? throw new InvalidOperationException(
             $"SLU5210 {context.GetType().Name} has no outbox. Call UseOutbox on its options.");
         Headers? copy = headers is null ? null : new Headers(headers);
-        ContextEvents.Of(context).Add(new PendingEvent(context, entity, topic, (transaction, cancellationToken) =>
+        events.Add(entity, topic, () =>
         {
             (TKey? key, TValue? value) = create();
-            return outbox.AddAsync(transaction, topic, key, value, copy, cancellationToken);
-        }));
+            return (OutboxEvent.Create(topic, key, value, copy), value);
+        });
     }
-
-    private static IOutbox? FindOutbox(DbContext context) => context.GetService<IDbContextOptions>()
-        .FindExtension<CoreOptionsExtension>()?.Interceptors?.OfType<OutboxInterceptor>().LastOrDefault()?.Outbox;
 }

@@ -7,8 +7,11 @@ using Xunit;
 namespace Sluice.ApplicationTests.Outbox;
 
 [Trait("Category", "Slow")]
-public sealed class MySqlOutboxTests(MariaDbFixture mariaDb) : ServerOutboxTests, IClassFixture<MariaDbFixture>
+public sealed class MySqlOutboxTests(MariaDbFixture mariaDb) : ProviderOutboxTests, IClassFixture<MariaDbFixture>
 {
+    private protected override string ConnectionString =>
+        $"{mariaDb.Require().ConnectionString};Connection Timeout=600;Default Command Timeout=600";
+
     [Fact]
     public async Task The_victim_of_a_deadlock_cannot_add_what_would_commit_by_itself()
     {
@@ -126,7 +129,7 @@ public sealed class MySqlOutboxTests(MariaDbFixture mariaDb) : ServerOutboxTests
 
     private protected override Task<Shop> OpenAsync()
     {
-        var database = new MySqlDataSource($"{mariaDb.Require().ConnectionString};Connection Timeout=600;Default Command Timeout=600");
+        var database = new MySqlDataSource(ConnectionString);
         return Shop.OpenAsync(options => options.UseMySql(database));
     }
 }

@@ -163,8 +163,8 @@ public sealed class SaveChangesTests : IDisposable
     {
         _store.AddEvent(Place("tea"), "no topic", "k", "lost");
         await Assert.ThrowsAsync<ArgumentException>(() => _store.SaveChangesAsync());
-        await Assert.ThrowsAsync<ArgumentException>(() =>
-            InTransactionAsync(() => Assert.ThrowsAsync<ArgumentException>(() => _store.SaveChangesAsync())));
+        await InTransactionAsync(() => Assert.ThrowsAsync<ArgumentException>(() => _store.SaveChangesAsync()));
+        Assert.True(_store.ChangeTracker.HasChanges());
         _store.ChangeTracker.Clear();
         Place("milk");
         await InTransactionAsync(() => _store.SaveChangesAsync());

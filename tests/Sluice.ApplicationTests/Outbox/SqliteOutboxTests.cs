@@ -13,6 +13,8 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("sluice-outbox-");
 
+    private string ConnectionString => $"Data Source={_folder}/shop.db;Pooling=false;Default Timeout=600";
+
     [Fact]
     public void Wrong_settings_are_reported_together()
     {
@@ -111,6 +113,13 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
         Assert.Equal([true, true, false], areNew);
     }
 
+    [Fact]
+    public async Task Changes_and_events_agree_whichever_step_of_a_unit_of_work_fails()
+    {
+        await using Shop shop = await OpenAsync();
+        await new UnitsOfWork(shop, ConnectionString).CheckAsync(usualSeeds: 8);
+    }
+
     public void Dispose()
     {
         try
@@ -127,8 +136,7 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
 
     private void UseFile(OutboxOptions options) => options.UseSqlite(OpenFile());
 
-    private DbDataSource OpenFile() =>
-        SqliteFactory.Instance.CreateDataSource($"Data Source={_folder}/shop.db;Pooling=false;Default Timeout=600");
+    private DbDataSource OpenFile() => SqliteFactory.Instance.CreateDataSource(ConnectionString);
 
     internal sealed record Paid(int Order);
 
