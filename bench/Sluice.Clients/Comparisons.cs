@@ -11,6 +11,7 @@ internal static class Comparisons
         ["awaited"] = AwaitedComparison.RunAsync,
         ["batches"] = BatchSizes.RunAsync,
         ["first-record"] = FirstRecordComparison.RunAsync,
+        ["outbox"] = static (_, _) => OutboxRoundTrips.RunAsync(),
     };
 
     public static string Usage => $"""
