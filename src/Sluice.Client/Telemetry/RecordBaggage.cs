@@ -8,14 +8,20 @@ internal static class RecordBaggage
     /// <summary>A batch gets only what all of its records agree on, so that none is processed as that of another tenant.</summary>
     public static Activity AddBaggageOf(this Activity span, IEnumerable<Headers?> records)
     {
+        foreach ((string name, string? value) in FindShared(records)) span.SetBaggage(name, value);
+        TracingOptions.AmbientBaggage?.Enter(span);
+        return span;
+    }
+
+    private static KeyValuePair<string, string?>[] FindShared(IEnumerable<Headers?> records)
+    {
         KeyValuePair<string, string?>[]? shared = null;
         foreach (Headers? headers in records)
         {
-            if (headers is null || DistributedContextPropagator.Current.ExtractBaggage(headers, Get) is not { } own) return span;
+            if (headers is null || DistributedContextPropagator.Current.ExtractBaggage(headers, Get) is not { } own) return [];
             shared = [.. shared is null ? own : shared.Intersect(own)];
         }
-        foreach ((string name, string? value) in shared ?? []) span.SetBaggage(name, value);
-        return span;
+        return shared ?? [];
     }
 
     private static void Get(object? carrier, string name, out string? value, out IEnumerable<string>? values) =>

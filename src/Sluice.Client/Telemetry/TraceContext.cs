@@ -17,6 +17,7 @@ internal static class TraceContext
         if (activity is null || Find(headers) != default) return headers;
         Headers extended = headers is null ? new Headers() : new Headers(headers);
         DistributedContextPropagator.Current.Inject(activity, extended, Set);
+        TracingOptions.AmbientBaggage?.AddTo(extended);
         return extended;
     }
 

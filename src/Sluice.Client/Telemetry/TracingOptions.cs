@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace Sluice;
@@ -17,4 +18,8 @@ public sealed class TracingOptions
 
     /// <summary>Adds keys that are strings as <c>kafka.message.key</c>. It is off by default, because keys can be personal data.</summary>
     public bool IncludeKeys { get; set; }
+
+    /// <summary>The baggage that this process keeps outside of its activities, or null. <c>Sluice.OpenTelemetry</c> sets it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static IAmbientBaggage? AmbientBaggage { get; set; }
 }

@@ -127,6 +127,28 @@ public sealed class OpenTelemetryTests : TestHost
             $"{name} {Activity.Current!.GetBaggageItem("tenant")} {Activity.Current.GetBaggageItem("region")}";
     }
 
+    [Fact]
+    public async Task A_handler_has_the_baggage_of_OpenTelemetry_that_its_record_was_sent_with_and_no_other()
+    {
+        using TracerProvider traces = Sdk.CreateTracerProviderBuilder().AddSluiceInstrumentation().Build();
+        await UseClusterAsync();
+        Builder.AddSluice();
+        App.MapTopic("orders", (string value) => See($"{value}:{Baggage.GetBaggage("tenant")}:{Baggage.GetBaggage("region")}"));
+        using (var request = new Activity("request"))
+        {
+            request.SetBaggage("tenant", "old").SetBaggage("region", "eu").Start();
+            Baggage.SetBaggage("tenant", "커피, a=b");
+            await Kafka.ProduceAsync("orders", "first", Token);
+        }
+        Baggage.ClearBaggage();
+        await Kafka.ProduceAsync("orders", "second", Token);
+        await App.StartAsync(Token);
+
+        Assert.Equal(["first:커피, a=b:eu", "second::"], await SeenAsync(2));
+        Assert.Equal(0, Baggage.Current.Count);
+        await App.StopAsync(Token);
+    }
+
     /// <summary>Returns one span of each name from the way of a record, sorted by name.</summary>
     private async Task<Activity[]> TraceAsync(Action<TracingOptions> configure)
     {
