@@ -29,15 +29,18 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
             await admin.CreateTopicAsync(name, partitions, replicationFactor, configs, cancellationToken).Stay();
             return true;
         }
-        catch (KafkaException failure) when (failure.Error.Code is ErrorCode.TopicAlreadyExists or ErrorCode.TopicAuthorizationFailed)
+        catch (KafkaException failure) when (IsRefusal(failure))
         {
-            // Brokers check first whether a program may create topics. Many may not, but find theirs.
+            // A program may lack the permission, or a broker the version or the call. None of that matters if the topic exists.
             IReadOnlyList<AdminResult<string, TopicDescription>> found = await admin.DescribeTopicsAsync([name], cancellationToken).Stay();
-            if (!found[0].IsSuccess && failure.Error.Code == ErrorCode.TopicAuthorizationFailed) throw;
+            if (!found[0].IsSuccess && failure.Error.Code != ErrorCode.TopicAlreadyExists) throw;
             int count = found[0].EnsureSuccess().Partitions.Count;
             if (count < partitions) throw AdminErrors.TooFewPartitions(name, count, partitions);
             return false;
         }
+
+        static bool IsRefusal(KafkaException failure) =>
+            failure is not (BrokerUnreachableException or KafkaTimeoutException or KafkaAuthenticationException or { IsRetriable: true });
     }
 
     public Task<IReadOnlyList<AdminResult<string, CreatedTopic>>> CreateTopicsAsync(

@@ -52,6 +52,21 @@ public class OtherBrokersTests
     }
 
     [Theory]
+    [InlineData(ErrorCode.None, null)]
+    [InlineData(ErrorCode.UnknownTopicOrPartition, "SLU4012")]
+    public async Task Old_brokers_need_no_numbers_for_a_topic_that_is_there(ErrorCode described, string? expected)
+    {
+        var found = new DescribeTopicPartitionsResponse
+        {
+            Topics = [new() { Name = "a", ErrorCode = (short)described, Partitions = [new()] }],
+        };
+        var brokers = new ScriptedBrokers((_, _) => found) { HighestVersion = static _ => 3 };
+        Exception? thrown = await Record.ExceptionAsync(
+            () => ScriptedAdmin.RunAsync(brokers, static async admin => Assert.False(await admin.EnsureTopicAsync("a"))));
+        Assert.Equal(expected, thrown is null ? null : Assert.IsType<KafkaException>(thrown).Error.Id);
+    }
+
+    [Theory]
     [InlineData(true, ErrorCode.None)]
     [InlineData(false, ErrorCode.TopicAuthorizationFailed)]
     public async Task A_topic_that_is_there_needs_no_right_to_create_it(bool isVisible, ErrorCode expected)
