@@ -1,3 +1,4 @@
+using Sluice.Logins;
 using Sluice.Security;
 
 namespace Sluice.Configuration;
@@ -53,13 +54,13 @@ internal static class ConfigChecker
         }
         else if (entry.Problem is not null)
         {
-            problems.AddError("SLU6002", name, entry.Problem, SecurityChecks.AdviseOnAmazonMsk(entry));
+            problems.AddError("SLU6002", name, entry.Problem);
         }
         else if (setting.IsAboutSecurity && !SecurityChecks.Applies(name, values))
         {
             if (IsChanged(setting, entry)) problems.AddNoEffect(name, $"with {values.Show(SecurityChecks.Protocol)}");
         }
-        else if (IsChanged(setting, entry))
+        else if (IsChanged(setting, entry) && !IsHandlerOfCloud(setting, entry))
         {
             if (setting.Status == SettingStatus.Used) CheckNeeded(values, setting, problems);
             else CheckUnused(setting, entry, problems);
@@ -89,13 +90,16 @@ internal static class ConfigChecker
         }
         else if (setting.Status == SettingStatus.Unsupported)
         {
-            problems.AddError("SLU6003", name, $"{name} isn't supported.", SecurityChecks.AdviseOnAmazonMsk(entry) ?? setting.Description);
+            problems.AddError("SLU6003", name, $"{name} isn't supported.", setting.Description);
         }
         else
         {
             problems.AddWarning("SLU6004", name, $"{name} has no effect.", setting.Description);
         }
     }
+
+    private static bool IsHandlerOfCloud(SettingDefinition setting, SettingEntry entry) =>
+        setting.Name.EndsWith(".callback.handler.class", StringComparison.Ordinal) && CloudService.Replaces(entry);
 
     private static bool IsChanged(SettingDefinition setting, SettingEntry entry) => entry.Text != (setting.Default?.Text ?? "");
 

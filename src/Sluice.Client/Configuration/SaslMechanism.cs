@@ -8,4 +8,7 @@ public enum SaslMechanism
     ScramSha512,
     OAuthBearer,
     Gssapi,
+
+    /// <summary>IAM of Amazon MSK. It needs the package <c>Sluice.Client.AmazonMsk</c>.</summary>
+    AwsMskIam,
 }

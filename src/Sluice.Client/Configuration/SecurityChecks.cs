@@ -29,14 +29,6 @@ internal static class SecurityChecks
     public static bool LacksMechanism(SettingValues values) =>
         UsesSasl(values) && values.Find("sasl.password") is { Text.Length: > 0 } && !values.IsSet(Mechanism);
 
-    /// <summary>Returns what to do instead if a value is from the usual settings for Amazon MSK with Java, else null.</summary>
-    public static string? AdviseOnAmazonMsk(SettingEntry entry) =>
-        entry.Text.Trim().Equals("AWS_MSK_IAM", StringComparison.OrdinalIgnoreCase)
-        || entry.Text.Contains("software.amazon.msk", StringComparison.Ordinal)
-            ? "For IAM, set sasl.mechanism=OAUTHBEARER without Java's classes, and set KafkaClientOptions.GetOAuthToken to "
-                + "new MskIamTokens(region).GetAsync, from the package Sluice.Client.AmazonMsk."
-            : null;
-
     /// <summary>Finds the settings that <see cref="KafkaClientOptions.GetOAuthToken"/> replaces.</summary>
     public static IReadOnlyList<ConfigProblem> CheckWithOwnTokens(SettingValues values)
     {

@@ -70,7 +70,7 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
     {
         config.Validate();
         var options = new KafkaClientOptions { TimeProvider = Time, GetOAuthToken = GetOAuthToken };
-        Security.ReplaceWith(ClientSecurity.Load(config.Values, options, CreateLogger(LogCategory)));
+        Security.ReplaceWith(LoadSecurity(config, options));
     }
 
     /// <summary>Creates a logger that never throws, and never stops the client's thread.</summary>
@@ -97,9 +97,12 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
             MayCreateTopic = options.MayCreateTopic,
             ReserveMemory = options.ReserveMemory,
         };
-        return runtime with { Security = ClientSecurity.Load(config.Values, options, runtime.CreateLogger(LogCategory)) };
+        return runtime with { Security = runtime.LoadSecurity(config, options) };
 
         async ValueTask<Stream> DialAsync(string host, int port, CancellationToken cancellationToken) =>
             new SocketStream(await tcp.ConnectAsync(host, port, cancellationToken).Stay(), thread.Loop);
     }
+
+    private ClientSecurity LoadSecurity(ClientConfig config, KafkaClientOptions options) =>
+        ClientSecurity.Load(config.Values, options, Settings.BootstrapServers[0].Host, CreateLogger(LogCategory));
 }

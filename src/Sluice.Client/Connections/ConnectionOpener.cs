@@ -13,6 +13,12 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
     private const short ClusterCheckVersion = 5;
 
     /// <summary>
+    /// Some services reset the connection at an ApiVersions that they don't know, instead of refusing it. They all know the version that
+    /// librdkafka sends.
+    /// </summary>
+    private const short CommonVersion = 3;
+
+    /// <summary>
     /// Some brokers refuse a certificate only by closing the connection after the handshake. One that stops does the same, but not so often
     /// in a row.
     /// </summary>
@@ -120,7 +126,8 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
             BrokerVersions? versions = null;
             try
             {
-                versions = await AskForVersionsAsync(connection, cancellationToken).Stay();
+                short highest = attempt == 1 ? NewestVersion : CommonVersion;
+                versions = await AskForVersionsAsync(connection, highest, cancellationToken).Stay();
                 progress.SilentPeer = null;
                 connection.Hint = Security.Credential is null && !isProven ? LoginErrors.MayExpectLogin(tls is not null) : null;
                 if (Security.Credential is { } credential)
@@ -136,7 +143,12 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
             {
                 if (versions is null) OnUnanswered(remote);
                 await connection.DisposeAsync().Stay();
-                if (versions is not null || failure is not KafkaException lost || tls?.MayBeRefusal(lost) != true) throw;
+                if (versions is not null || failure is not KafkaException lost) throw;
+                if (tls?.MayBeRefusal(lost) != true)
+                {
+                    if (attempt == 1 && IsReset(lost)) continue;
+                    throw;
+                }
                 if (attempt == SilentRefusals || TlsHandshake.IsAlert(lost)) throw tls.ToRefusal(lost);
             }
             await Task.Delay(runtime.Settings.ReconnectBackoff, runtime.Time, cancellationToken).Stay();
@@ -189,9 +201,12 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
     public static ApiVersionsRequest CreateVersionsRequest() =>
         new() { ClientSoftwareName = "sluice", ClientSoftwareVersion = SoftwareVersion };
 
-    private async Task<BrokerVersions> AskForVersionsAsync(BrokerConnection connection, CancellationToken cancellationToken)
+    /// <summary>Returns true if the peer has ended the connection. Timeouts and wrong responses are errors of the client's own.</summary>
+    private static bool IsReset(KafkaException failure) => failure.GetBaseException() is not KafkaException;
+
+    private async Task<BrokerVersions> AskForVersionsAsync(BrokerConnection connection, short newest, CancellationToken cancellationToken)
     {
-        ApiVersionsResponse response = await AskAsync(connection, NewestVersion, cancellationToken).Stay();
+        ApiVersionsResponse response = await AskAsync(connection, newest, cancellationToken).Stay();
         // An older broker responds in version 0 and says which versions it has.
         if (response.ErrorCode == (short)ErrorCode.UnsupportedVersion)
         {

@@ -4,13 +4,17 @@ using Sluice.Security.Sasl;
 
 namespace Sluice.Logins;
 
-/// <summary>Logs in with the tokens of <see cref="KafkaClientOptions.GetOAuthToken"/>.</summary>
+/// <summary>Logs in with the tokens of <see cref="KafkaClientOptions.GetOAuthToken"/> or of a <see cref="CloudService"/>.</summary>
 internal static class ApplicationTokens
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
+    /// <param name="source">The name of the function in messages.</param>
     public static OAuthCredential CreateCredential(
-        SecurityConfig config, Func<CancellationToken, ValueTask<OAuthToken>> getToken, TimeProvider time) => new(config, () =>
+        SecurityConfig config,
+        string source,
+        Func<CancellationToken, ValueTask<OAuthToken>> getToken,
+        TimeProvider time) => new(config, () =>
     {
         using var limit = new CancellationTokenSource(Limit, time);
         try
@@ -21,7 +25,7 @@ internal static class ApplicationTokens
         catch (Exception failure)
         {
             string reason = limit.IsCancellationRequested ? "taken a minute." : $"thrown {failure.GetType().Name}: {failure.Message}";
-            throw new SaslException($"{nameof(KafkaClientOptions.GetOAuthToken)} has {reason}") { IsTemporary = true };
+            throw new SaslException($"{source} has {reason}") { IsTemporary = true };
         }
     });
 }

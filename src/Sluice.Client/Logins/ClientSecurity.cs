@@ -3,6 +3,7 @@ using Sluice.Base;
 using Sluice.Base.Text;
 using Sluice.Configuration;
 using Sluice.Security;
+using Sluice.Security.OAuth;
 using Sluice.Security.Sasl;
 
 namespace Sluice.Logins;
@@ -39,8 +40,9 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
     }
 
     /// <summary>Reads the files that the settings name. It connects to nothing.</summary>
+    /// <param name="host">The host of the first bootstrap server.</param>
     /// <exception cref="ConfigException">A setting or a file can't be used.</exception>
-    public static ClientSecurity Load(SettingValues values, KafkaClientOptions options, ILogger log)
+    public static ClientSecurity Load(SettingValues values, KafkaClientOptions options, string host, ILogger log)
     {
         TimeProvider time = options.TimeProvider;
         (bool usesTls, bool usesSasl) = (SecurityChecks.UsesTls(values), SecurityChecks.UsesSasl(values));
@@ -55,7 +57,7 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
         {
             return new ClientSecurity(
                 usesTls ? new ClientCertificates(config, log) { ChecksBrokers = values.Flag(SecurityChecks.Verification) } : null,
-                usesSasl ? CreateCredential(values.Text("sasl.mechanism")!, config, options) : null);
+                usesSasl ? CreateCredential(values.Text("sasl.mechanism")!, config, options, host) : null);
         }
         catch (SecurityConfigException wrong)
         {
@@ -63,10 +65,23 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
         }
     }
 
-    private static ISaslCredential CreateCredential(string mechanism, SecurityConfig config, KafkaClientOptions options) =>
-        options.GetOAuthToken is not { } getToken ? SaslCredentials.Create(mechanism, config)
-        : mechanism == "OAUTHBEARER" ? ApplicationTokens.CreateCredential(config, getToken, options.TimeProvider)
-        : throw new SecurityConfigException("sasl.mechanism", $"{nameof(options.GetOAuthToken)} needs sasl.mechanism=OAUTHBEARER.");
+    /// <summary>MSK's listeners for IAM take the same signature with <c>OAUTHBEARER</c>, so its own mechanism is never sent.</summary>
+    private static ISaslCredential CreateCredential(string mechanism, SecurityConfig config, KafkaClientOptions options, string host)
+    {
+        const string OwnTokens = nameof(KafkaClientOptions.GetOAuthToken);
+        if (mechanism is not (BearerMessage.Mechanism or CloudService.MskMechanism))
+        {
+            return options.GetOAuthToken is null
+                ? SaslCredentials.Create(mechanism, config)
+                : throw new SecurityConfigException(SecurityChecks.Mechanism, $"{OwnTokens} needs sasl.mechanism=OAUTHBEARER.");
+        }
+        if (options.GetOAuthToken is { } own) return ApplicationTokens.CreateCredential(config, OwnTokens, own, options.TimeProvider);
+
+        var settings = new OAuthSettings(config);
+        return CloudService.Find(mechanism, settings, host) is { } cloud
+            ? ApplicationTokens.CreateCredential(config, cloud.Login, cloud.CreateTokenSource(settings, host), options.TimeProvider)
+            : SaslCredentials.Create(mechanism, config);
+    }
 
     private static byte[] ReadFile(string path)
     {

@@ -30,8 +30,13 @@ internal static class ProduceErrors
             reason += $" The batch has the compression {codec}, which some brokers and services refuse. Try compression.type=none.";
         else if (code == ErrorCode.UnsupportedForMessageFormat && batch.Identity != ProducerIdentity.None)
             reason += $" The broker may lack idempotence. {WithoutIdempotence}";
+
+        // No broker of Kafka responds so to Produce. Event Hubs does if it has throttled a request for longer than its timeout.
+        bool isThrottled = code == ErrorCode.PolicyViolation && response.RecordErrors is [];
+        if (isThrottled) reason += " Event Hubs responds so when it throttles a producer. Send less, or add throughput units.";
         string partition = $"{batch.Partition.Topic}-{batch.Partition.Index}";
-        return new(code, "SLU2012", $"The broker refused records for {partition}: {code.KafkaName()}. {reason}", code.IsRetriable());
+        string message = $"The broker refused records for {partition}: {code.KafkaName()}. {reason}";
+        return new(code, "SLU2012", message, IsRetriable: code.IsRetriable() || isThrottled);
     }
 
     public static Error DeliveryTimedOut(TimeSpan limit, Error? cause) => new(

@@ -41,18 +41,6 @@ public sealed class AmazonMskTests
         Assert.InRange(usual.ExpiresAt, now.AddMinutes(15), TimeProvider.System.GetUtcNow().AddMinutes(15));
     }
 
-    [Fact]
-    public void The_settings_for_Java_lead_to_the_package()
-    {
-        var config = Config.Parse<ClientConfig>("""
-            security.protocol=SASL_SSL
-            sasl.mechanism=AWS_MSK_IAM
-            sasl.jaas.config=software.amazon.msk.auth.iam.IAMLoginModule required;
-            sasl.client.callback.handler.class=software.amazon.msk.auth.iam.IAMClientCallbackHandler
-            """);
-        Assert.Equal([true, true], config.Check().Select(one => one.Suggestion!.Contains(nameof(MskIamTokens), StringComparison.Ordinal)));
-    }
-
     /// <summary>Checks the token by the steps that AWS documents for Signature Version 4, without the SDK.</summary>
     private static bool IsSignedWith(string secret, string login)
     {

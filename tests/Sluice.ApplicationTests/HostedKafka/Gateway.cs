@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Text;
+using Sluice.Connections;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
@@ -24,6 +25,12 @@ internal sealed class Gateway(TestCluster cluster) : IAsyncDisposable
     public TimeSpan ForgetsAfter { get; set; } = TimeSpan.MaxValue;
 
     public int MaxRequestBytes { get; set; } = int.MaxValue;
+
+    /// <summary>A newer ApiVersions ends the connection without a response.</summary>
+    public short NewestApiVersions { get; set; } = short.MaxValue;
+
+    /// <summary>Another host that leads to the broker, or null.</summary>
+    public string? Alias { get; set; }
 
     /// <summary>Gets the first message of a login.</summary>
     public Func<string, bool> Accepts { get; set; } = static _ => true;
@@ -50,6 +57,8 @@ internal sealed class Gateway(TestCluster cluster) : IAsyncDisposable
         options.TimeProvider = direct.TimeProvider;
         options.Dial = async (host, port, token) =>
         {
+            if (host == Alias && BrokerAddress.TryParse(cluster.CreateClientConfig("alice").BootstrapServers!, out BrokerAddress broker))
+                (host, port) = (broker.Host, broker.Port);
             var connection = new Connection(this, await direct.Dial!(host, port, token));
             Interlocked.Increment(ref _open);
             return connection;
@@ -68,8 +77,9 @@ internal sealed class Gateway(TestCluster cluster) : IAsyncDisposable
     {
         var key = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(request.AsSpan(4));
         if (key == ApiKey.Produce) ProduceBytes.Enqueue(request.Length);
-        if (key is not (ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)) return request;
         short version = BinaryPrimitives.ReadInt16BigEndian(request.AsSpan(6));
+        if (key == ApiKey.ApiVersions && version > NewestApiVersions) throw new IOException("The gateway has reset the connection.");
+        if (key is not (ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)) return request;
         int tags = HeaderVersions.Request(key, version) >= 2 ? 1 : 0;
         int header = 14 + BinaryPrimitives.ReadInt16BigEndian(request.AsSpan(12)) + tags;
         var body = new WireWriter();

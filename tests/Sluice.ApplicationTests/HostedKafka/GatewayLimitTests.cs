@@ -65,7 +65,29 @@ public sealed class GatewayLimitTests
         ValueTask<DeliveryResult> Send(int key) => producer.ProduceAsync("orders", key, new byte[250], null, Token);
     }
 
+    [Fact]
+    public async Task Each_connection_that_is_reset_at_a_newer_ApiVersions_tries_version_3()
+    {
+        await using Gateway gateway = await Gateway.StartAsync();
+        gateway.NewestApiVersions = 3;
+        await using KafkaClient client = gateway.Connect("retries=0");
+        await client.PingAsync(Token);
+        Assert.Equal(0, (await client.ProduceAsync("orders", "a", Token)).Offset.Value);
+    }
+
+    [Fact]
+    public async Task Records_that_are_throttled_for_too_long_are_sent_again_in_their_order()
+    {
+        await using Gateway gateway = await Gateway.StartAsync();
+        await using KafkaClient client = gateway.Connect();
+        gateway.Cluster.Faults.On(ApiKey.Produce).Times(2).FailWith(ErrorCode.PolicyViolation);
+        DeliveryResult[] results = await Task.WhenAll(
+            client.ProduceAsync("orders", "a", Token).AsTask(), client.ProduceAsync("orders", "b", Token).AsTask());
+        Assert.Equal([0, 1], results.Select(static result => result.Offset.Value));
+    }
+
     [Theory]
+    [InlineData(ApiKey.Produce, ErrorCode.PolicyViolation, "retries=0", "throttles")]
     [InlineData(ApiKey.Produce, ErrorCode.UnsupportedForMessageFormat, "compression.type=gzip", "compression.type=none")]
     [InlineData(ApiKey.Produce, ErrorCode.UnsupportedCompressionType, "compression.type=zstd", "compression.type=none")]
     [InlineData(ApiKey.Produce, ErrorCode.UnsupportedForMessageFormat, "", "enable.idempotence=false")]

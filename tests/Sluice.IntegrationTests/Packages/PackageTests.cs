@@ -33,6 +33,7 @@ public sealed class PackageTests(PackageFolder packages) : IClassFixture<Package
     [InlineData("Sluice.Client", "0: Hello!")]
     [InlineData("Sluice.Client.AmazonMsk", "The client logs in with its first call.")]
     [InlineData("Sluice.Client.Avro", "orders-0@0")]
+    [InlineData("Sluice.Client.AzureEventHubs", "The client logs in with its first call.")]
     [InlineData("Sluice.Client.JsonSchema", "orders-0@0")]
     [InlineData("Sluice.Client.Protobuf", "pauses-0@0")]
     [InlineData("Sluice.Testing", "Order 1 is paid.")]
@@ -84,9 +85,9 @@ public sealed class PackageTests(PackageFolder packages) : IClassFixture<Package
     {
         Assert.Equal(
             [
-                "Sluice.Aspire", "Sluice.Client", "Sluice.Client.AmazonMsk", "Sluice.Client.Avro", "Sluice.Client.JsonSchema",
-                "Sluice.Client.Protobuf", "Sluice.Client.SchemaRegistry", "Sluice.Confluent", "Sluice.Confluent.Bridge",
-                "Sluice.Confluent.SchemaRegistry",
+                "Sluice.Aspire", "Sluice.Client", "Sluice.Client.AmazonMsk", "Sluice.Client.Avro", "Sluice.Client.AzureEventHubs",
+                "Sluice.Client.JsonSchema", "Sluice.Client.Protobuf", "Sluice.Client.SchemaRegistry", "Sluice.Confluent",
+                "Sluice.Confluent.Bridge", "Sluice.Confluent.SchemaRegistry",
                 "Sluice.Hosting", "Sluice.OpenTelemetry", "Sluice.Outbox", "Sluice.Outbox.EntityFrameworkCore",
                 "Sluice.Streams", "Sluice.Streams.Sqlite", "Sluice.Testing", "Sluice.Testing.Registry",
             ],

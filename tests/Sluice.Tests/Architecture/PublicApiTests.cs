@@ -22,6 +22,7 @@ public sealed class PublicApiTests
     [InlineData("Sluice.Aspire")]
     [InlineData("Sluice.Client")]
     [InlineData("Sluice.Client.AmazonMsk")]
+    [InlineData("Sluice.Client.AzureEventHubs")]
     [InlineData("Sluice.Client.Avro")]
     [InlineData("Sluice.Client.JsonSchema")]
     [InlineData("Sluice.Client.Protobuf")]

@@ -17,8 +17,12 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
 
     private const string DefaultOrigin = "the default";
     private const string ProviderOutageId = "SLU8005";
+    private const string TokenUrlSetting = "sasl.oauthbearer.token.endpoint.url";
 
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>The SDK of a cloud tries many sources of credentials in turn, some with a timeout and some by starting a program.</summary>
+    private static readonly TimeSpan CloudLoginLimit = TimeSpan.FromSeconds(30);
 
     public string Address => Properties.Values[AddressSetting];
 
@@ -31,8 +35,12 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
         _ when Find("security.protocol") is not ("SASL_PLAINTEXT" or "SASL_SSL") => null,
         "GSSAPI" => "the Kerberos KDC",
         "OAUTHBEARER" => "the OAuth provider",
+        "AWS_MSK_IAM" => "AWS's source of credentials",
         _ => null,
     };
+
+    private bool MayUseCloudLogin => Provider is not null && !Properties.Values.ContainsKey(TokenUrlSetting)
+        && SavedLogin.FindMechanism(Properties.Values) is "OAUTHBEARER" or "AWS_MSK_IAM";
 
     /// <summary>
     /// Flags win over variables, which win over the current context. With an address, only a context that <c>--context</c> names is used,
@@ -65,7 +73,9 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
     public async Task<KafkaClient> ConnectAsync<TConfig>(Output output, CancellationToken stop = default)
         where TConfig : ClientConfig, new()
     {
-        TimeSpan limit = Properties.Values.ContainsKey(TimeoutSetting) ? Timeout.InfiniteTimeSpan : ConnectLimit;
+        TimeSpan limit = Properties.Values.ContainsKey(TimeoutSetting) ? Timeout.InfiniteTimeSpan
+            : MayUseCloudLogin ? CloudLoginLimit
+            : ConnectLimit;
 
         // A silent address must leave time for the next one.
         if (Address.Contains(',')) Properties.SetDefault("socket.connection.setup.timeout.ms", "2000");
@@ -93,7 +103,7 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
     /// <summary>A client would ask a provider of tokens for ten seconds, so a command would give up before it knows the reason.</summary>
     public void ShortenTokenRetries()
     {
-        if (Properties.Values.ContainsKey("sasl.oauthbearer.token.endpoint.url"))
+        if (Properties.Values.ContainsKey(TokenUrlSetting))
             Properties.SetDefault("sasl.login.retry.backoff.max.ms", "300");
     }
 
