@@ -4,8 +4,8 @@
 # It needs faketime, OpenSSL 3, and four free ports.
 set -euo pipefail
 sources=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
-program=$(realpath "$1/src/Sluice.Cli/bin/Debug/net10.0/sluice")
-libraries=$(realpath "$1/tests/Sluice.ApplicationTests/bin/Debug/net10.0")
+checkout=$(realpath "$1")
+program=$checkout/src/Sluice.Cli/bin/Debug/net10.0/sluice
 out=$(realpath "$2")
 port=${3:-9092}
 work=$(mktemp -d)
@@ -37,19 +37,19 @@ up() {
 stop() { kill "${nodes[@]}"; wait "${nodes[@]}"; nodes=(); }
 pack() { tar --sort=name --owner 0 --group 0 --numeric-owner -c "${@:2}" | gzip -9n >"$out/$1.tar.gz"; }
 
+# application TESTS NAME ARGUMENT…
 # Compiles NAME.cs.txt with the released packages, and runs it. The folder of their tests has all that they depend on.
 application() {
   local dotnet_root file references=()
   dotnet_root=$(dirname "$(realpath "$(command -v dotnet)")")
   local compilers=("$dotnet_root"/sdk/10.*/Roslyn/bincore/csc.dll)
-  [[ -d libraries ]] || cp -R "$libraries" libraries
+  [[ -d $1 ]] || cp -R "$checkout/tests/$1/bin/Debug/net10.0" "$1"
   for file in "$dotnet_root"/packs/Microsoft.{NETCore,AspNetCore}.App.Ref/10.*/ref/net10.0/*.dll \
-    libraries/{Sluice.{Client,Hosting,Outbox,Protocol,Protocol.Messages,Testing},Microsoft.Data.Sqlite}.dll; do
-    references+=("-r:$file")
+    "$1"/{Sluice.{Client,Hosting,Outbox,Protocol,Protocol.Messages,Streams,Streams.Sqlite,Testing},Microsoft.Data.Sqlite}.dll; do
+    [[ ! -f $file ]] || references+=("-r:$file")
   done
-  dotnet "${compilers[-1]}" -nologo "-out:libraries/$1.dll" "${references[@]}" "$sources/$1.cs.txt"
-  "${past[@]}" dotnet exec --runtimeconfig libraries/Sluice.ApplicationTests.runtimeconfig.json \
-    --depsfile libraries/Sluice.ApplicationTests.deps.json "libraries/$1.dll" "${@:2}"
+  dotnet "${compilers[-1]}" -nologo "-out:$1/$2.dll" "${references[@]}" "$sources/$2.cs.txt"
+  "${past[@]}" dotnet exec --runtimeconfig "$1/$1.runtimeconfig.json" --depsfile "$1/$1.deps.json" "$1/$2.dll" "${@:3}"
 }
 
 # Prints a command and its output. BROKER stands for the address.
@@ -139,7 +139,7 @@ sluice dlt enable mailers
 sluice produce mails -K : -H from:shop ann:hello bob:bye
 sluice kafka-console-share-consumer --bootstrap-server "$broker" --topic mails --group mailers --reject --max-messages 2
 sluice produce invoices -K : -H from:shop ann:10 bob:20
-application listener "$broker"
+application Sluice.ApplicationTests listener "$broker"
 for topic in dlq.mailers invoices.bank.DLT; do
   until_true prints $'0\n1' consume $topic -f %o
   sluice config set --topic $topic retention.ms=-1
@@ -156,7 +156,47 @@ done
 stop
 pack features features
 
-application outbox
+# The node is killed, and the segments lose what only the journal had flushed, as in a power cut. The large log has a resume point.
+# A deleted topic is kept for 24 days at most, so this node lives in the future.
+past=("${past[@]/-3y/+50y}")
+up crashed "$port" sluice.log.flush.before.ack=true
+for topic in large mistake; do sluice topic create $topic -p 1 -c retention.ms=-1; done
+sluice topic create journaled -p 3 -c retention.ms=-1 -c max.message.bytes=54321
+sluice produce large -n 100 --template "{n}$(printf '%0100000d' 0)"
+sluice produce large last
+sluice produce mistake -K : ann:1 bob:2 eve:3
+sluice consume mistake -g billing -n 2 >/dev/null
+sluice topic delete mistake --yes
+sluice apply --export >cluster.yaml
+sluice produce journaled -K : -n 12 --template 'key{n}:flushed'
+flushed=$(stat -c '%s %n' crashed/journaled-*/*.log)
+sluice produce journaled -K : -n 12 --template 'late{n}-:journaled'
+kill -KILL "${nodes[@]}"
+wait "${nodes[@]}" || true
+nodes=()
+late_keys() { grep -aoh 'late[0-9]*-' "$@" | sort; }
+truncated=0
+while read -r size file; do
+  # A log that was alone in its round has flushed its own segment.
+  [[ -z $(comm -23 <(late_keys "$file") <(late_keys crashed/.sluice_journal_*)) ]] || continue
+  truncate -s "$size" "$file"
+  truncated=$((truncated + 1))
+done <<<"$flushed"
+((truncated > 0)) || { echo "No records were only in the journal. Run this again." >&2; exit 1; }
+pack crashed crashed cluster.yaml
+up crashed "$port"
+{ for partition in 0 1 2; do show_records journaled -p $partition; done; show consume large --from 98 -f '%o|%V'; } >"$out/crashed.txt"
+stop
+past=("${past[@]/+50y/-3y}")
+
+up streams "$port"
+for topic in orders payments hours paid sums; do sluice topic create $topic -p 1 -c retention.ms=-1; done
+sluice produce orders -K : ann:10 bob:20 ann:30
+application Sluice.StreamsTests streams "$broker" "$work/state"
+stop
+pack streams streams state
+
+application Sluice.ApplicationTests outbox
 mv outbox-ids.txt "$out"
 pack outbox shop.db
 
@@ -178,8 +218,8 @@ cp -a cluster-new cluster-used
 "${past[@]}" "$program" server cluster-used/node-1 --new-cluster >cluster.log 2>&1 &
 nodes+=($!)
 until_true grep -q ' ready in ' cluster.log
-sluice topic create secrets -p 1 -c retention.ms=-1 --command-config cluster-used/admin.properties
-sluice produce secrets old --command-config cluster-used/admin.properties
+sluice topic create secrets -p 1 -c retention.ms=-1 --command-config cluster-used/admin.properties -X default.api.timeout.ms=600000
+sluice produce secrets old --command-config cluster-used/admin.properties -X default.api.timeout.ms=600000
 stop
 pack cluster cluster-new cluster-used
 

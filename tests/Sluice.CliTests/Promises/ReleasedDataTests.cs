@@ -156,6 +156,24 @@ public sealed partial class ReleasedDataTests : IDisposable
         Assert.True(File.Exists($"{cluster}/node-2/server.properties"));
     }
 
+    /// <summary>The last records are only in the journal, and the large log is scanned from its resume point.</summary>
+    [Theory]
+    [MemberData(nameof(Release.With), "crashed", MemberType = typeof(Release))]
+    public void A_node_that_lost_power_has_its_records_its_deleted_topic_and_its_audit_log(string version)
+    {
+        using NodeProcess node = Up(version, "crashed");
+
+        Compare(version, "crashed", node);
+        Assert.Matches(@"topic\.delete\s+mistake", Run(node, "audit --topic mistake"));
+        Run(node, "topic restore mistake");
+        Assert.Equal("ann 1\nbob 2\neve 3\n", Run(node, "consume mistake -f '%k %v'"));
+        Assert.Equal("eve\n", Run(node, "consume mistake -g billing -n 1 -f %k"));
+
+        Run(node, "config set --topic journaled max.message.bytes=12345");
+        Succeed(["apply", _folder["cluster.yaml"], "--yes", "-b", node.Bootstrap, .. Patience]);
+        Assert.Matches("=54321", Run(node, "kafka-configs --bootstrap-server BROKER --describe --topic journaled"));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private NodeProcess Up(string version, string name, params string[] settings)

@@ -14,7 +14,8 @@ public sealed class ReleasedMembersTests
 
     private static readonly string[] Projects = [.. ProjectTable.Actual().Keys.Where(static name => name != "Sluice.Protocol.Generator")];
 
-    private static readonly string[] LastRelease = Release.All[^1].ReadLines("members");
+    /// <summary>It is read late, because the first test writes it for a new release.</summary>
+    private static string[] LastRelease => field ??= Release.All[^1].ReadLines("members");
 
     /// <summary>The list of 0.2.0 names packages, whose PublicApi.txt also has a few types of the assemblies that they contain.</summary>
     [Fact]
