@@ -86,6 +86,7 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
         {
             if (carrier is Headers target && !target.TryGetLast(name, out _)) target.Add(name, text);
         });
+        TracingOptions.AmbientBaggage?.AddTo(all);
         return all.Add(OutboxHeaders.EventId, id.ToString());
     }
 
