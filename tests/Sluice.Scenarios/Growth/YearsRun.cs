@@ -69,7 +69,7 @@ internal sealed partial class YearsRun(Machines machines, Payments payments, Bad
     {
         machines.Add(FirstNodes[1..]);
         machines.Run("health", "--exit-when-healthy");
-        Assert.Contains("--replicas 3", machines.Type("doctor"), StringComparison.Ordinal);
+        Assert.Contains("--replicas 3", machines.Type("doctor", "--timeout", "2m"), StringComparison.Ordinal);
         machines.Type("topic", "alter", "--all", "--replicas", "3");
         await SettleAsync(kafka, "grown to six nodes", FirstNodes);
     }
