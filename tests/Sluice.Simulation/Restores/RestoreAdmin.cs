@@ -51,7 +51,7 @@ internal sealed class RestoreAdmin(ClusterWorld world, string topic, Uuid id) : 
         if (live is null)
             Send(SteppedRestores.RestoreOf(id, IsEnding || World.Random.NextInt(4) > 0 ? topic : $"{topic}-aside", AcceptsLoss));
         else if (live.Name != topic || (!IsEnding && World.Random.NextInt(3) == 0))
-            Send(new DeleteTopicsRequest { Topics = [new() { Name = live.Name }], TimeoutMs = 1000 });
+            Send(new DeleteTopicsRequest { Topics = [new() { TopicId = id }], TimeoutMs = 1000 }); // Another topic may get the name.
     }
 
     private void Send(DeleteTopicsRequest request) =>

@@ -1,8 +1,10 @@
+using Sluice.Coordination.Transactions;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Keeping;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Transactions;
 using Xunit;
 
 namespace Sluice.Tests.Server.Keeping;
@@ -56,6 +58,73 @@ public sealed class RestoreRuleTests
         };
     }
 
+    /// <summary>An exclamation mark says that a transaction is open in the log, whose end is not known.</summary>
+    [Theory]
+    [InlineData("10 10 3", true)]
+    [InlineData("10 gone removed", true)]
+    [InlineData("10 10! 3", false)]
+    [InlineData("10 10 3!", false)]
+    [InlineData("10 down 3", false)]
+    [InlineData("10 offline 3", false)]
+    [InlineData("10 silent 3", false)]
+    public void Markers_are_stored_until_no_log_can_have_an_undecided_transaction(string logs, bool hasAll) =>
+        Assert.Equal(hasAll, Survey(logs).HasAllMarkers);
+
+    [Theory]
+    [InlineData(false, "none", true)]
+    [InlineData(false, "own", true)]
+    [InlineData(false, "all", true)]
+    [InlineData(true, "none", true)]
+    [InlineData(true, "other", true)]
+    [InlineData(true, "own", false)]
+    [InlineData(true, "all", false)]
+    public void A_coordinator_tells_the_controller_of_a_transaction_unless_it_is_known_to_concern_only_the_new_topic(
+        bool hasNewTopic, string storedMarkers, bool isSent)
+    {
+        if (hasNewTopic) Apply(new TopicRecord { Name = "t", TopicId = new Uuid(8, 8) });
+        if (storedMarkers == "all") Apply(new NoOpRecord { TopicsWithAllMarkers = [Id] });
+        if (storedMarkers is "own" or "other")
+            Apply(new NoOpRecord { KeptMarkers = [new() { TopicId = Id, ProducerId = storedMarkers == "own" ? 5 : 6 }] });
+        var end = new TransactionEnd("id", new(new(5, 3), true, 2), [new("t", 0), new("t", 1), new("u", 0)]);
+
+        List<DeleteTopicsRequestKeptMarker> markers = KeptMarkerRequest.FindMissing(end, _image);
+
+        Assert.Equal(isSent ? 1 : 0, markers.Count);
+        Assert.All(markers, marker => Assert.Equal((Id, Epoch, (short)2), (marker.TopicId, marker.DeletionEpoch, marker.CommittedEpoch)));
+    }
+
+    /// <summary>The topic was restored with the end 10, and deleted again. The replica is in directory 1.</summary>
+    [Theory]
+    [InlineData(Epoch, 12, 1, true)]
+    [InlineData(Epoch - 1, 10, 1, true)]
+    [InlineData(Epoch - 3, 10, 1, true)]
+    [InlineData(Epoch - 1, 9, 1, false)]
+    [InlineData(Epoch - 1, 11, 1, false)]
+    [InlineData(Epoch - 1, 10, 2, false)]
+    [InlineData(Epoch + 1, 10, 1, false)]
+    [InlineData(-1, 10, 1, false)]
+    public void A_seal_of_an_earlier_deletion_counts_only_for_the_log_with_which_the_topic_was_restored(
+        int sealedEpoch, long end, ulong directory, bool isIntact)
+    {
+        var partition = new KeptPartition([1], [new Uuid(5, 1)], [1], 1, Epoch, 0) { RestoredEnd = 10 };
+
+        Assert.Equal(isIntact, partition.IsIntact(1, new Uuid(5, directory), sealedEpoch, end));
+    }
+
+    [Fact]
+    public void The_epoch_goes_on_after_that_of_a_replaced_topic()
+    {
+        Survey("10 10 10");
+
+        var restore = new PartitionRestore(View, _reports, _image.KeptTopics.Find(Id)!, 0) { ReplacedEpoch = 20 };
+
+        Assert.Equal((21, 21), (restore.CreateState().LeaderEpoch, restore.Describe().LeaderEpoch));
+    }
+
+    [Fact]
+    public void A_node_that_would_ignore_a_hold_is_named() =>
+        Assert.StartsWith("node 1 ", KeepingRules.FindOldNode(_image.Cluster, KeptTopicsImage.VersionWithHolds), StringComparison.Ordinal);
+
     [Fact]
     public void A_removed_broker_is_replaced_and_the_epoch_goes_on()
     {
@@ -85,8 +154,9 @@ public sealed class RestoreRuleTests
     }
 
     [Fact]
-    public void A_snapshot_has_the_kept_topics_and_their_markers()
+    public void A_snapshot_has_the_kept_topics_their_markers_and_the_holds()
     {
+        Apply(new NoOpRecord { TopicsWithAllMarkers = [Id], Holds = [new() { TopicId = new Uuid(8, 8), Token = 4, Scope = 1 }] });
         Apply(new NoOpRecord { KeptMarkers = [new() { TopicId = Id, ProducerId = 5, CommittedEpoch = 2 }] });
         var loader = new MetadataLoader();
 
@@ -95,6 +165,8 @@ public sealed class RestoreRuleTests
         KeptTopic topic = Assert.Single(loader.Image.KeptTopics.FindAll("t"));
         Assert.Equal((100L, "User:a", "5"), (topic.KeptUntilMs, topic.DeletedBy, topic.Configs["retention.ms"]));
         Assert.Equal(2, topic.Markers[5]);
+        Assert.True(topic.HasAllMarkers);
+        Assert.Equal(new TopicHold(4, HoldScope.Positions), loader.Image.KeptTopics.HoldOf(new Uuid(8, 8)));
         Assert.Equal(("1 2", Epoch), (string.Join(' ', topic.Partitions[0].InSync), topic.Epoch));
     }
 
@@ -123,10 +195,11 @@ public sealed class RestoreRuleTests
                 "gone" => LogEnd.Gone,
                 "offline" => LogEnd.Offline,
                 "down" or "removed" => 50,
-                _ => long.Parse(log.TrimEnd('?'), System.Globalization.CultureInfo.InvariantCulture),
+                _ => long.Parse(log.TrimEnd('?', '!'), System.Globalization.CultureInfo.InvariantCulture),
             };
             var request = new BrokerHeartbeatRequest { BrokerId = broker, BrokerEpoch = 0, KeptReplicas = [] };
             request.KeptReplicas.Add(new() { TopicId = Id, LeaderEpoch = Epoch, EndOffset = end, IsIntact = !log.EndsWith('?') });
+            if (log.EndsWith('!')) request.KeptReplicas[0].OpenTransactions.Add(new() { ProducerId = 5 });
             _reports.OnHeartbeat(request, _image);
         }
         return new PartitionRestore(View, _reports, _image.KeptTopics.Find(Id)!, 0);
