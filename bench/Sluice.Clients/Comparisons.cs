@@ -11,6 +11,7 @@ internal static class Comparisons
         ["awaited"] = AwaitedComparison.RunAsync,
         ["batches"] = BatchSizes.RunAsync,
         ["first-record"] = FirstRecordComparison.RunAsync,
+        ["json"] = static (_, runs) => Task.Run(() => JsonComparison.Run(runs)),
         ["outbox"] = static (_, _) => OutboxRoundTrips.RunAsync(),
     };
 
