@@ -5,7 +5,7 @@ using Sluice;
 
 namespace ClientBenchmarks;
 
-/// <summary>Compares the reading of a class with Newtonsoft's [JsonProperty] names with Newtonsoft.Json's own. It needs no broker.</summary>
+/// <summary>Compares with Newtonsoft.Json how fast a class with [JsonProperty] names is read. It needs no broker.</summary>
 internal static class JsonComparison
 {
     private const int Count = 50_000;

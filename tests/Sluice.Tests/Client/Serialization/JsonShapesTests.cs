@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Sluice.Tests.Client.Serialization;
 
-/// <summary>Each of the <see cref="JsonShapes"/> has the bytes of System.Text.Json, and is read back unless its value is out of reach.</summary>
+/// <summary>Each of the <see cref="JsonShapes"/> has the bytes of System.Text.Json, and is read back, or its sender is told.</summary>
 [Trait("Category", "Slow")]
 public sealed class JsonShapesTests
 {
