@@ -145,7 +145,7 @@ internal static class FetchReader
             Target.RemovedEnd = log.FindRemovedEnd(Target.FetchOffset);
             bool isEmpty = Target.FetchOffset == 0 || (Target.FetchOffset <= Target.FollowerStart && Target.LastFetchedEpoch < 0);
             if (Target.RemovedEnd == 0 && !isEmpty) return true;
-            var facts = new CopyFacts(isEmpty, IsBelowRemovals: Target.RemovedEnd > 0, log.RemovalCount, log.NeedsRepair);
+            var facts = new CopyFacts(isEmpty, IsBelowRemovals: Target.RemovedEnd > 0, log.CountRemovals(), log.NeedsRepair);
             CopyVerdict verdict = leader.JudgeCopy(_parameters.ReplicaId, in facts);
             if (verdict == CopyVerdict.CopyAnew) Target.Diverging = new EpochEnd(Math.Max(0, Target.LastFetchedEpoch), 0);
             return verdict == CopyVerdict.GoOn;

@@ -1,6 +1,7 @@
 using System.Text;
 using Sluice.Storage.Compaction;
 using Sluice.Storage.Epochs;
+using Sluice.Storage.Logs;
 using Xunit;
 using static Sluice.Tests.Storage.Compaction.KeyedLog;
 
@@ -46,11 +47,11 @@ public sealed class RemovalMarkTests : IDisposable
     {
         _log.Write("a=1", "b=1", "a", "b=2");
         _log.Compact();
-        Assert.Equal((0, 0), (RemovedEnd(), _log.Log.RemovalCount));
+        Assert.Equal((0, 0), (RemovedEnd(), _log.Log.CountRemovals()));
 
         _log.CompactOnly(Now + Day);
 
-        Assert.Equal((3, 1), (RemovedEnd(), _log.Log.RemovalCount));
+        Assert.Equal((3, 1), (RemovedEnd(), _log.Log.CountRemovals()));
         _log.Fixture.Recover();
         Assert.Equal(3, RemovedEnd());
     }

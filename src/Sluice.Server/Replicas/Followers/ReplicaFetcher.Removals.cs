@@ -1,4 +1,5 @@
 using Sluice.Storage.Compaction;
+using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas.Followers;
 
