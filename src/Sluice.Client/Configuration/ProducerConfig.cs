@@ -19,7 +19,7 @@ public class ProducerConfig : ClientConfig
     /// <remarks><c>batch.size</c>, by default 262144</remarks>
     public int? BatchSize { get => Read<int>(); set => Write(value); }
 
-    /// <summary>How long a record may wait for others that are sent with it.</summary>
+    /// <summary>How long a record may wait for others. If it is not set, awaited records don't wait on an idle connection.</summary>
     /// <remarks><c>linger.ms</c>, by default 5</remarks>
     public double? LingerMs { get => Read<double>(); set => Write(value); }
 

@@ -44,7 +44,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         ProducerRecord<byte[], byte[]> record = await SerializeAsync(topicPartition, message, mayWait: true).ConfigureAwait(false);
         var done = new TaskCompletionSource<DeliveryReport<TKey, TValue>>(TaskCreationOptions.RunContinuationsAsynchronously);
         bool hasReport = Shared.HasReports;
-        Send(topicPartition, message, record, hasReport ? done.SetResult : null);
+        Send(topicPartition, message, record, hasReport ? done.SetResult : null, isAwaited: hasReport);
         if (!hasReport) return DescribeUnsent(topicPartition, message, Errors.None);
         DeliveryReport<TKey, TValue> report = await done.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         if (!report.Error.IsError) return report;
@@ -61,7 +61,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         if (deliveryHandler is not null && !Shared.HasReports)
             throw new InvalidOperationException("The handler would never be called. Remove it, or set EnableDeliveryReports.");
 #pragma warning disable CA2012 // Without waiting, it has always ended.
-        Send(topicPartition, message, SerializeAsync(topicPartition, message, mayWait: false).Result, deliveryHandler);
+        Send(topicPartition, message, SerializeAsync(topicPartition, message, mayWait: false).Result, deliveryHandler, isAwaited: false);
 #pragma warning restore CA2012
     }
 
@@ -108,11 +108,13 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         TopicPartition target,
         Message<TKey, TValue> message,
         ProducerRecord<byte[], byte[]> record,
-        Action<DeliveryReport<TKey, TValue>>? handler)
+        Action<DeliveryReport<TKey, TValue>>? handler,
+        bool isAwaited)
     {
         SharedProducer shared = Shared;
         Delivery delivery = handler is null ? new Delivery(shared, record) : new Delivery<TKey, TValue>(shared, record, message, handler);
-        if (shared.Send(delivery) is { } error) throw new ProduceException<TKey, TValue>(error, DescribeUnsent(target, message, error));
+        if (shared.Send(delivery, isAwaited) is { } error)
+            throw new ProduceException<TKey, TValue>(error, DescribeUnsent(target, message, error));
     }
 
     private async ValueTask<ProducerRecord<byte[], byte[]>> SerializeAsync(

@@ -19,7 +19,7 @@ internal sealed class ProducerLimits
         int transactionMs = settings.TakeNumber("transaction.timeout.ms", 60_000);
         int deliveryMs = ZeroIsEndless(settings.TakeNumber("delivery.timeout.ms", IsTransactional ? transactionMs : 300_000));
         DeliveryTime = TimeSpan.FromMilliseconds(deliveryMs);
-        settings.Values.TryAdd("linger.ms", $"{Math.Min(5, deliveryMs - 1)}");
+        AlwaysLingers = !settings.Values.TryAdd("linger.ms", $"{Math.Min(5, deliveryMs - 1)}");
         _ = double.TryParse(settings.Values["linger.ms"], CultureInfo.InvariantCulture, out double lingerMs); // the client checks it
         if (lingerMs >= deliveryMs) throw new InvalidOperationException("message.timeout.ms must be more than linger.ms.");
 
@@ -47,6 +47,9 @@ internal sealed class ProducerLimits
     public TimeSpan DeliveryTime { get; }
 
     public bool IsTransactional { get; }
+
+    /// <summary>True if the application has set <c>linger.ms</c>.</summary>
+    public bool AlwaysLingers { get; }
 
     private static int ZeroIsEndless(int limit) => limit == 0 ? int.MaxValue : limit;
 }

@@ -18,6 +18,7 @@ internal sealed class SharedProducer : IDisposable
     private int _records;
     private int _unreported; // also counts a record while its handler runs
     private int _served;
+    private bool _wasLastAlone = true; // a race for it only decides whether a record lingers
     private bool _isDisposed;
 
     public SharedProducer(Settings settings, Handlers handlers, ProducerOptions<byte[], byte[]> options)
@@ -53,14 +54,18 @@ internal sealed class SharedProducer : IDisposable
     }
 
     /// <summary>Takes a record, which is then reported once, or returns why it doesn't.</summary>
-    public Error? Send(Delivery delivery)
+    public Error? Send(Delivery delivery, bool isAwaited)
     {
         if (delivery.Size > _limits.MaxRecordBytes)
             return new Error(ErrorCode.MsgSizeTooLarge, $"{delivery.Size} bytes are more than message.max.bytes={_limits.MaxRecordBytes}.");
         Interlocked.Increment(ref _unreported); // first, so that a commit waits for it
         (int records, long bytes) = (Interlocked.Increment(ref _records), Interlocked.Add(ref _bytes, delivery.Size));
         Error? refusal = records > _limits.MaxRecords || bytes > _limits.MaxBytes ? new Error(ErrorCode.Local_QueueFull) : Pass(delivery);
-        if (refusal is null) return null;
+        if (refusal is null)
+        {
+            HurryIfAlone(isAlone: records == 1, isAwaited);
+            return null;
+        }
         FreeRoom(delivery.Size);
         OnReported();
         return refusal;
@@ -118,6 +123,17 @@ internal sealed class SharedProducer : IDisposable
         Session.Thread.Start(limit.Token, Inner.CloseAsync).GetAwaiter().GetResult();
         Session.Dispose();
         Serve(Deadline.Never);
+    }
+
+    /// <summary>
+    /// Unlike in librdkafka, an awaited record doesn't linger on an idle producer, unless the application has asked for that. Under load,
+    /// the first record of each batch can be alone too, but the one before it was not.
+    /// </summary>
+    private void HurryIfAlone(bool isAlone, bool isAwaited)
+    {
+        bool isIdle = isAlone && _wasLastAlone;
+        _wasLastAlone = isAlone;
+        if (isIdle && isAwaited && !_limits.AlwaysLingers) _ = Session.Thread.Start(CancellationToken.None, Inner.FlushAsync);
     }
 
     private Error? Pass(Delivery delivery)
