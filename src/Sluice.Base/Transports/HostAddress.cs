@@ -10,14 +10,18 @@ internal static class HostAddress
     /// Returns the addresses in the order in which to try them. IPv4 comes first, as in Java, so ACLs and quotas see a client of
     /// <c>localhost</c> as 127.0.0.1. Then the families take turns, because often one of them doesn't work at all.
     /// </summary>
-    internal static IPAddress[] Order(IEnumerable<IPAddress> addresses) =>
-    [
-        .. addresses.Distinct()
-            .GroupBy(static address => address.AddressFamily)
-            .SelectMany(static family => family.Index())
-            .OrderBy(static entry => (entry.Index, entry.Item.AddressFamily != AddressFamily.InterNetwork))
-            .Select(static entry => entry.Item),
-    ];
+    internal static IPAddress[] Order(IEnumerable<IPAddress> addresses)
+    {
+        List<IPAddress> distinct = [.. addresses.Distinct()];
+        List<IPAddress> ordered = distinct.FindAll(static address => address.AddressFamily == AddressFamily.InterNetwork);
+        int place = 1;
+        foreach (IPAddress other in distinct.FindAll(static address => address.AddressFamily != AddressFamily.InterNetwork))
+        {
+            ordered.Insert(Math.Min(place, ordered.Count), other);
+            place += 2;
+        }
+        return [.. ordered];
+    }
 
     /// <summary>
     /// Returns what a listener tries to bind, until one succeeds. As in Java, each way to say "all addresses" means both families, unless

@@ -118,7 +118,7 @@ internal sealed class SettingDefinition
         {
             // As Java, this accepts entries that were copied from the listeners of a broker, such as PLAINTEXT://kafka1:9092.
             int scheme = item.IndexOf("://", StringComparison.Ordinal);
-            if (BrokerAddress.TryParse(scheme < 0 ? item : item[(scheme + 3)..], out BrokerAddress address)) addresses.Add(address);
+            if (BrokerAddress.TryParse(scheme < 0 ? item : item[(scheme + 3)..], out BrokerAddress? address)) addresses.Add(address);
             else return new SettingEntry(this, text, null, $"{Name} has the entry \"{item}\", which isn't of the form host:port.");
         }
         // A list without a default may be empty, which is the same as not setting it.

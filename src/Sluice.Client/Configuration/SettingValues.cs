@@ -7,7 +7,7 @@ namespace Sluice.Configuration;
 internal sealed class SettingValues(SettingScope scope)
 {
     /// <summary>By Kafka's name, or by the name that was given if no setting has it.</summary>
-    private readonly SortedDictionary<string, SettingEntry> _entries = new(StringComparer.Ordinal);
+    private readonly SortedList<string, SettingEntry> _entries = new(StringComparer.Ordinal);
 
     public SettingScope Scope => scope;
 

@@ -1,9 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
 namespace Sluice.Connections;
 
 /// <summary>The host and port of a broker.</summary>
-internal readonly record struct BrokerAddress(string Host, int Port)
+/// <remarks>As a struct, it would make the JIT compile hundreds of methods of collections before the first request.</remarks>
+internal sealed record BrokerAddress(string Host, int Port)
 {
     private const int MaxHostCharacters = 255;
 
@@ -13,9 +15,9 @@ internal readonly record struct BrokerAddress(string Host, int Port)
     public bool IsPossible => Port is > 0 and <= ushort.MaxValue && !string.IsNullOrWhiteSpace(Host) && Host.Length <= MaxHostCharacters;
 
     /// <summary>Reads <c>host:port</c> or <c>[ipv6]:port</c>. Returns false if the host or the port is missing or invalid.</summary>
-    public static bool TryParse(string text, out BrokerAddress address)
+    public static bool TryParse(string text, [NotNullWhen(true)] out BrokerAddress? address)
     {
-        address = default;
+        address = null;
         int colon = text.LastIndexOf(':');
         if (colon <= 0) return false;
         if (!ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)) return false;

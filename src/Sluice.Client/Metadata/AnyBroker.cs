@@ -58,7 +58,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
             while (untried.Count > 0 || running.Count > 0)
             {
                 bool maySend = call.Sending is not { IsTaken: true };
-                if (maySend && untried.TryDequeue(out BrokerAddress next)) running.Add((next, TryAsync(call, next, race.Token)));
+                if (maySend && untried.TryDequeue(out BrokerAddress? next)) running.Add((next, TryAsync(call, next, race.Token)));
                 Task anyEnd = Task.WhenAny(running.Select(static entry => entry.Attempt));
                 bool hasOthers = untried.Count > 0 || failedAtOnce.Count > 0;
                 await (hasOthers ? anyEnd.WaitAsync(patience, runtime.Time, CancellationToken.None) : anyEnd).StayQuietly();

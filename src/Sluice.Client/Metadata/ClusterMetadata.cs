@@ -124,7 +124,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// <exception cref="KafkaException">The cluster has no such broker now.</exception>
     public async ValueTask<BrokerAddress> FindBrokerAsync(int nodeId, CancellationToken cancellationToken)
     {
-        if (_view.Brokers.TryGetValue(nodeId, out BrokerAddress address)) return address;
+        if (_view.Brokers.TryGetValue(nodeId, out BrokerAddress? address)) return address;
         await RefreshAsync().WaitAsync(cancellationToken).Stay();
         return _view.Brokers.TryGetValue(nodeId, out address) ? address : throw ClientErrors.UnknownBroker(nodeId);
     }

@@ -27,7 +27,7 @@ internal sealed class ClusterView
         return FindBroker(topic.Partitions[partition.Partition].LeaderId);
     }
 
-    public BrokerAddress? FindBroker(int nodeId) => Brokers.TryGetValue(nodeId, out BrokerAddress address) ? address : null;
+    public BrokerAddress? FindBroker(int nodeId) => Brokers.TryGetValue(nodeId, out BrokerAddress? address) ? address : null;
 
     /// <summary>Returns true if a broker runs and has an in-sync replica of a partition.</summary>
     public bool IsInSync(TopicPartition partition, BrokerAddress address)

@@ -5,7 +5,7 @@ namespace Sluice.Producing;
 /// <summary>
 /// Decides when records whose callers wait for them stop lingering on an idle connection. That is at once, unless the producer is under
 /// load. Then they wait until there are as many as there were lately, so that 32 callers share one request, and don't take turns in two.
-/// It has no I/O and no clock. Any thread may add and remove records; the rest belongs to the sender.
+/// It has no I/O and no clock. Any thread may add and remove records and groups; the rest belongs to the sender.
 /// </summary>
 /// <remarks>
 /// A cycle lasts from a request to the first request after a response. It is load if callers have met in several cycles in a row. So a
@@ -16,13 +16,20 @@ internal sealed class AwaitedRecords(TimeSpan linger)
     /// <summary>So much company is load: that of two callers in eight cycles, or that of nine in one.</summary>
     private const int LeastCompany = 8;
 
+    /// <summary>Under load, the next request begins about one <c>linger.ms</c> after a response at the latest.</summary>
+    private readonly TimeSpan _longestPause = linger + TimeSpan.FromMilliseconds(5);
+
     private int _collected; // in open batches
+    private int _openGroups;
     private int _expected = 1;
     private int _underWay;
     private int _mostInCycle;
     private int _mostInLastCycle;
     private int _company; // the callers beyond the first, in the cycles before this one since a caller was alone
     private TimeSpan _lastOutcome;
+
+    /// <summary>True if callers keep meeting.</summary>
+    public bool IsLoad => _company >= LeastCompany;
 
     /// <summary>A record has come into an open batch. Returns true if the others have waited for this one.</summary>
     public bool Add() => Interlocked.Increment(ref _collected) == Volatile.Read(ref _expected);
@@ -34,13 +41,17 @@ internal sealed class AwaitedRecords(TimeSpan linger)
         Check.That(left >= 0);
     }
 
+    /// <summary>A caller begins to add several records. They linger until <see cref="EndGroup"/>, so that they share batches.</summary>
+    public void BeginGroup() => Interlocked.Increment(ref _openGroups);
+
+    public void EndGroup() => Interlocked.Decrement(ref _openGroups);
+
     /// <summary>Returns true if no further callers are expected.</summary>
     public bool AreComplete(TimeSpan now)
     {
-        // Under load, the next request begins about one linger.ms after a response at the latest.
-        bool isLoadOver = _underWay == 0 && now - _lastOutcome > 2 * linger;
+        bool isLoadOver = _underWay == 0 && now - _lastOutcome > _longestPause;
         if (isLoadOver) (_expected, _mostInCycle, _company) = (1, 0, 0);
-        return Volatile.Read(ref _collected) >= _expected;
+        return Volatile.Read(ref _collected) >= _expected && Volatile.Read(ref _openGroups) == 0;
     }
 
     /// <summary>A request with so many awaited records begins.</summary>
@@ -65,7 +76,7 @@ internal sealed class AwaitedRecords(TimeSpan linger)
 
     private int FindExpected()
     {
-        if (_company < LeastCompany) return 1;
+        if (!IsLoad) return 1;
 
         // While the callers become more, nobody knows how many there are. So their records linger for the whole time.
         return _mostInCycle > _mostInLastCycle ? int.MaxValue : _mostInCycle;

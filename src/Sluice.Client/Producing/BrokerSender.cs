@@ -24,6 +24,8 @@ internal sealed class BrokerSender(
     /// <summary>Compressing so many bytes takes about as long as waking another thread for it.</summary>
     private const int MaxCompressedInline = 16 * 1024;
 
+    private static readonly TimeSpan QuickResponse = TimeSpan.FromMilliseconds(1);
+
     /// <summary>A broker that wants more silence gets a request all the same. It can read that later.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(1);
 
@@ -38,6 +40,7 @@ internal sealed class BrokerSender(
     private int _collectedBytes;
     private BrokerConnection? _lastConnection; // only with acks=0, and only the request that is being written uses it
     private ProduceExchange? _writing;
+    private bool _wasQuick; // the last response
 
     public int NodeId => nodeId;
 
@@ -48,6 +51,10 @@ internal sealed class BrokerSender(
 
     /// <summary>True if no request is under way.</summary>
     public bool IsIdle => _underWay.Count == 0;
+
+    /// <summary>The time by which a broker that is near will probably have responded, or zero if it is not near or is idle.</summary>
+    public TimeSpan QuickResponseDue =>
+        _wasQuick && _underWay.TryPeek(out ProduceExchange? first) ? first.SentAt + QuickResponse : TimeSpan.Zero;
 
     /// <summary>Set it if batches were left behind. Then the signal is set when the next request was written.</summary>
     public bool IsWanted { get; set; }
@@ -245,6 +252,7 @@ internal sealed class BrokerSender(
     private void OnThrottleTime(ProduceExchange exchange, int throttleTimeMs)
     {
         outcomes.Metrics.OnResponse(exchange.SentAt, throttleTimeMs);
+        _wasQuick = runtime.Uptime - exchange.SentAt < QuickResponse;
         if (throttleTimeMs > 0) MutedUntil = runtime.Uptime + Durations.Min(TimeSpan.FromMilliseconds(throttleTimeMs), LongestSilence);
     }
 

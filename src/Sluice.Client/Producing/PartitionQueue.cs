@@ -42,12 +42,12 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         }
     }
 
-    /// <summary>True if a caller awaits a record of the open batch.</summary>
-    public bool IsAwaited
+    /// <summary>True if the open batch is the next one to be sent, and a caller awaits a record of it.</summary>
+    public bool IsNextAwaited
     {
         get
         {
-            lock (_lock) return _open is { AwaitedCount: > 0 };
+            lock (_lock) return _open is { AwaitedCount: > 0 } && _full.Count == 0 && _failed.Count == 0;
         }
     }
 

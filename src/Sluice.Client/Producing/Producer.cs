@@ -35,18 +35,26 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
         IEnumerable<ProducerRecord<TKey, TValue>> records, CancellationToken cancellationToken = default)
     {
         var all = new DeliveryGroup();
-        foreach (ProducerRecord<TKey, TValue> record in records)
+        core.BeginGroup();
+        try
         {
-            object state = all.Next();
-            try
+            foreach (ProducerRecord<TKey, TValue> record in records)
             {
-                await EnqueueAsync(in record, DeliveryGroup.Handler, state, cancellationToken).Stay();
+                object state = all.Next();
+                try
+                {
+                    await EnqueueAsync(in record, DeliveryGroup.Handler, state, cancellationToken).Stay();
+                }
+                catch (KafkaException failure)
+                {
+                    all.Fail(failure);
+                    break;
+                }
             }
-            catch (KafkaException failure)
-            {
-                all.Fail(failure);
-                break;
-            }
+        }
+        finally
+        {
+            core.EndGroup();
         }
         return await all.WaitAsync(cancellationToken).Stay();
     }

@@ -106,6 +106,15 @@ internal sealed class ProducerCore : IOpenClient
         }
     }
 
+    /// <inheritdoc cref="AwaitedRecords.BeginGroup"/>
+    public void BeginGroup() => _records.Awaited.BeginGroup();
+
+    public void EndGroup()
+    {
+        _records.Awaited.EndGroup();
+        _records.Signal.Set();
+    }
+
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
         // The first record of a topic is not in a batch before the topic is known.

@@ -171,7 +171,7 @@ internal sealed class Sender : IAsyncDisposable
         lock (_roundLock) next = CollectDue(_runtime.Uptime);
         foreach (BrokerSender broker in _brokers.Values)
         {
-            if (_seen!.Brokers.TryGetValue(broker.NodeId, out BrokerAddress address)) broker.Send(address, _disposal.Token);
+            if (_seen!.Brokers.TryGetValue(broker.NodeId, out BrokerAddress? address)) broker.Send(address, _disposal.Token);
         }
         _alarm.RingBy(next, _runtime.Uptime);
     }
@@ -190,7 +190,7 @@ internal sealed class Sender : IAsyncDisposable
         Error? refusal = transaction?.Failure is { } failure ? TransactionErrors.Aborted(failure).Error : _identities.TakeRefusal();
         ProducerIdentity? identity = refusal is null && _partitions.Count > 0 ? transaction?.Identity ?? FindIdentity() : null;
         bool isHurried = Volatile.Read(ref _flushes) > 0 || _records.Memory.HasWaiters || transaction is { IsClosed: true };
-        bool areCallersComplete = !_settings.AlwaysLingers && _records.Awaited.AreComplete(now);
+        bool areCallersComplete = _records.Awaited.AreComplete(now);
         TimeSpan next = TimeSpan.MaxValue;
         // A request may not have room for all, so that another partition comes first each time.
         int first = _partitions.Count == 0 ? 0 : (int)(_round++ % (uint)_partitions.Count);
@@ -198,8 +198,8 @@ internal sealed class Sender : IAsyncDisposable
         {
             PartitionQueue partition = _partitions[(first + i) % _partitions.Count];
             Expire(partition, now, refusal);
-            bool skipsLinger = isHurried || (areCallersComplete && partition.IsAwaited && HasIdleLeader(partition));
-            if (partition.FindDueTime(skipsLinger) is not { } due) partition.IsListed = !partition.IsEmpty;
+            TimeSpan? dueTime = isHurried ? partition.FindDueTime(isHurried: true) : FindDueTime(partition, areCallersComplete);
+            if (dueTime is not { } due) partition.IsListed = !partition.IsEmpty;
             else if (_transaction?.Admit(new TopicPartition(partition.Topic, partition.Index)) == false) continue;
             else if (due > now) next = Min(next, due);
             else if (identity is not null) next = Min(next, Offer(partition, view, identity.Value, now));
@@ -210,8 +210,18 @@ internal sealed class Sender : IAsyncDisposable
         return next;
     }
 
-    private bool HasIdleLeader(PartitionQueue partition) =>
-        !_brokers.TryGetValue(FindLeader(_records.Find(partition.Topic)!, partition).LeaderId, out BrokerSender? broker) || broker.IsIdle;
+    /// <summary>Returns when a batch can be sent, or null if that depends on a response.</summary>
+    private TimeSpan? FindDueTime(PartitionQueue partition, bool areCallersComplete)
+    {
+        if (!partition.IsNextAwaited) return partition.FindDueTime(isHurried: false);
+        BrokerSender? broker = _brokers.GetValueOrDefault(FindLeader(_records.Find(partition.Topic)!, partition).LeaderId);
+        if (broker is null || broker.IsIdle) return partition.FindDueTime(isHurried: areCallersComplete && !_settings.AlwaysLingers);
+
+        // With linger.ms=0, callers that come back one by one would get many small requests. A broker handles those of a connection in
+        // turn, so little is lost by waiting for a response that is about to come.
+        bool followsResponse = _settings.Linger == TimeSpan.Zero && _records.Awaited.IsLoad;
+        return followsResponse ? broker.QuickResponseDue : partition.FindDueTime(isHurried: false);
+    }
 
     /// <summary>The topic may have been replaced by a smaller one.</summary>
     private static PartitionView FindLeader(TopicQueues topic, PartitionQueue partition)

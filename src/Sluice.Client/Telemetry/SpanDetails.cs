@@ -43,7 +43,7 @@ internal static class SpanDetails
         if (!span.IsAllDataRequested) return span;
         span.SetTag(SemanticNames.ClusterId, cluster.ClusterId);
         if (topic is not null && cluster.Topics.TryGetValue(topic, out TopicView? view) && (uint)partition < view.Partitions.Count
-            && cluster.Brokers.TryGetValue(view.Partitions[partition].LeaderId, out BrokerAddress leader))
+            && cluster.Brokers.TryGetValue(view.Partitions[partition].LeaderId, out BrokerAddress? leader))
         {
             span.SetTag(SemanticNames.ServerAddress, leader.Host).SetTag(SemanticNames.ServerPort, leader.Port);
         }

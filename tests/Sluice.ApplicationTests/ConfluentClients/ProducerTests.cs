@@ -46,7 +46,7 @@ public sealed class ProducerTests(Broker broker)
     public async Task A_few_records_without_a_key_reach_all_partitions()
     {
         string topic = await broker.Cluster.NewTopicAsync(2);
-        using var producer = broker.Producer().Build();
+        using var producer = broker.Producer("linger.ms=5").Build(); // so that the calls outlast sticky.partitioning.linger.ms
         HashSet<int> used = [];
 
         for (int i = 0; i < 100 && used.Count < 2; i++) used.Add((await producer.ProduceAsync(topic, Text("a"))).Partition);

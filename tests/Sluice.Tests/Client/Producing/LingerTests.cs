@@ -39,9 +39,25 @@ public sealed class LingerTests
         IProducer<string, string> producer = kafka.CreateProducer<string, string>();
 
         for (int i = 0; i < 3; i++) await SendAsync(producer);
-        await producer.ProduceAllAsync([new("topic", null, "value")], Token).WaitAsync(Patience, Token);
 
-        Assert.Equal([1, 1, 1, 1], _batches);
+        Assert.Equal([1, 1, 1], _batches);
+    }
+
+    [Fact]
+    public async Task Records_that_are_produced_together_wait_for_each_other_and_no_longer()
+    {
+        await using KafkaClient kafka = Connect();
+        IProducer<string, string> producer = await WarmUpAsync(kafka.CreateProducer<string, string>());
+
+        await producer.ProduceAllAsync(Enumerable.Range(0, 3).Select(CreateSlowly), Token).WaitAsync(Patience, Token);
+
+        Assert.Equal([3], _batches);
+
+        ProducerRecord<string, string> CreateSlowly(int number)
+        {
+            LetSenderWorkAsync(kafka).Wait(Token);
+            return new("topic", null, $"{number}");
+        }
     }
 
     [Fact]
@@ -79,6 +95,34 @@ public sealed class LingerTests
         await Task.WhenAll(calls);
 
         Assert.Equal([1, 10], _batches);
+    }
+
+    [Fact]
+    public async Task Without_lingering_many_callers_wait_for_a_quick_response_but_no_longer_than_a_millisecond()
+    {
+        await using KafkaClient kafka = Connect();
+        IProducer<string, string> producer = await WarmUpAsync(kafka.CreateProducer<string, string>(new ProducerConfig { LingerMs = 0 }));
+        await SendTogetherAsync(10);
+        var response = new TaskCompletionSource();
+        _mayRespond = response.Task;
+        List<Task> calls = [SendTogetherAsync(10)];
+        await GroupFixture.UntilAsync(() => _batches.Count == 2);
+
+        for (int i = 0; i < 3; i++)
+        {
+            calls.Add(SendAsync(producer));
+            await LetSenderWorkAsync(kafka);
+        }
+        _clock.Advance(TimeSpan.FromMilliseconds(1));
+        await GroupFixture.UntilAsync(() => producer.GetMetrics()["record-send-total"] == 24);
+        response.SetResult();
+        await Task.WhenAll(calls);
+
+        Assert.Equal([10, 10, 3], _batches);
+
+        // The sender can't run in between, because it is the same thread.
+        Task SendTogetherAsync(int count) =>
+            kafka.Thread.RunAsync(() => Task.WhenAll(Enumerable.Range(0, count).Select(_ => SendAsync(producer))));
     }
 
     [Theory]
