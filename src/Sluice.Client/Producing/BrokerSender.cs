@@ -226,7 +226,7 @@ internal sealed class BrokerSender(
         foreach (ProducerBatch batch in exchange.Batches) outcomes.OnFailure(batch, error, wasSent: exchange.Connection is not null);
     }
 
-    /// <summary>Either acks is 0, or connecting has taken too long. Then the sender gives up what is too old, and repeats the rest.</summary>
+    /// <summary>Either acks is 0, or connecting has taken too long. Then the sender gives up old batches, and repeats the rest.</summary>
     private void OnNoResponse(ProduceExchange exchange)
     {
         foreach (ProducerBatch batch in exchange.Batches)
