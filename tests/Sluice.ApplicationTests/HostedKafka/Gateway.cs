@@ -57,7 +57,7 @@ internal sealed class Gateway(TestCluster cluster) : IAsyncDisposable
         options.TimeProvider = direct.TimeProvider;
         options.Dial = async (host, port, token) =>
         {
-            if (host == Alias && BrokerAddress.TryParse(cluster.CreateClientConfig("alice").BootstrapServers!, out BrokerAddress broker))
+            if (host == Alias && BrokerAddress.TryParse(cluster.CreateClientConfig("alice").BootstrapServers!, out var broker))
                 (host, port) = (broker.Host, broker.Port);
             var connection = new Connection(this, await direct.Dial!(host, port, token));
             Interlocked.Increment(ref _open);
