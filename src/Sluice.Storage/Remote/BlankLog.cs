@@ -11,13 +11,4 @@ internal static class BlankLog
     /// <summary>A log that has led, or that retention has emptied, still has a leader epoch, and ends where it starts.</summary>
     public static bool Is(PartitionLog log) =>
         log is { SizeBytes: 0, BeginsRemotely: false } && (log.LatestEpoch < 0 || log.LogStartOffset < log.LogEndOffset);
-
-    /// <summary>Writer: forgets the missing offsets. The checkpoints must be written before the log grows again.</summary>
-    public static void RestartAt(PartitionLog log, long offset, long nowMs)
-    {
-        log.TruncateFullyAndStartAt(offset, nowMs);
-
-        // If the repair ended later, it would compute the producers again, without those that come from the store.
-        log.Repair(static repair => repair.TryFinish());
-    }
 }

@@ -71,6 +71,7 @@ public sealed class RemoteLogAuxState
             _state.ReplaceProducers(producers);
             _state.LogStartOffset = Offset;
             LogTruncation.SetEnd(_state, Offset);
+            _state.Damage.OnReplayed(); // or the end of a repair would compute the producers again, without those of the store
             _file.Extend(_state, knownStart: 0, checkpoint: []);
         }
 

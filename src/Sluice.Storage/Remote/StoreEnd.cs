@@ -64,7 +64,7 @@ internal sealed class StoreEnd
             return true;
         }
 
-        if (_isBlank && _own.EndOffset > _own.StartOffset) BlankLog.RestartAt(_log, _own.StartOffset, nowMs);
+        if (_isBlank && _own.EndOffset > _own.StartOffset) _log.TruncateFullyAndStartAt(_own.StartOffset, nowMs);
         _auxState.Apply(nowMs);
         return true;
     }

@@ -58,8 +58,10 @@ internal sealed partial class Partition
     {
         if (!IsFollowing(leaderEpoch)) return true;
         PartitionLog log = _log!;
-        if (offset > log.LogEndOffset || log.LogStartOffset == log.LogEndOffset) log.TruncateFullyAndStartAt(offset, nowMs);
-        else if (log.Settings.IsTiered && BlankLog.Is(log)) BlankLog.RestartAt(log, offset, nowMs); // its leader went on from the store
+
+        // A recreated log may end after its leader's, which has gone on from tiered storage.
+        bool isEmpty = log.LogStartOffset == log.LogEndOffset || (log.Settings.IsTiered && BlankLog.Is(log));
+        if (offset > log.LogEndOffset || isEmpty) log.TruncateFullyAndStartAt(offset, nowMs);
         else if (log.LatestEpoch > leaderEpoch && log.Repair(repair => repair.FindDamagedEpoch(leaderEpoch)) is { } damaged)
             log.TruncateTo(damaged, nowMs);
         else return false;
