@@ -1,6 +1,7 @@
 using System.Globalization;
 using Sluice.Inspection.Undoing;
 using Sluice.Metadata.Balancing;
+using Sluice.Metadata.Keeping;
 
 namespace Sluice.Inspection.Health;
 
@@ -16,7 +17,7 @@ internal static class DeletedTopicFindings
     public static bool IsWorthPurging(LogDirectoryDescription directory) => directory.DeletedBytes >= directory.TotalBytes / 100.0;
 
     public static IEnumerable<HealthFinding> Judge(HealthSnapshot snapshot) =>
-        new[] { JudgeNames(snapshot), JudgeDisks(snapshot) }.OfType<HealthFinding>();
+        new[] { JudgeNames(snapshot), JudgeRestores(snapshot), JudgeDisks(snapshot) }.OfType<HealthFinding>();
 
     /// <summary>Clients create a topic again as soon as they miss it. All looks well then, but the old records are gone.</summary>
     private static HealthFinding? JudgeNames(HealthSnapshot snapshot)
@@ -36,6 +37,24 @@ internal static class DeletedTopicFindings
             + $"{UnitText.FormatTime(replaced.Min(static topic => topic.KeptUntil))}.",
             $"If the deletion was a mistake, run '{RestoreAdvice.NameCommand(snapshot.Deleted, latest)}'"
             + $"{(replaced.Length > 1 ? ", and so on for the others" : "")}. Otherwise ignore this.");
+    }
+
+    /// <summary>A restore that replaces a new topic is driven by a command or a console, which may have been ended.</summary>
+    private static HealthFinding? JudgeRestores(HealthSnapshot snapshot)
+    {
+        var all = (snapshot.Topics ?? []).Select(static one => one.Name).Union(snapshot.Deleted.Select(static one => one.Name));
+        string[] names =
+        [
+            .. from name in all
+               where name.StartsWith(KeepingRules.StagingPrefix, StringComparison.Ordinal)
+               select name[KeepingRules.StagingPrefix.Length..],
+        ];
+        if (names.Length == 0) return null;
+        return new HealthFinding(
+            "restore-unfinished", Severity.Warning, HealthArea.DeletedTopics,
+            $"Topics whose restore has begun, but is not finished: {Sentences.List(names, MostNamed)}.",
+            "Their clients don't have the old records yet.",
+            $"Unless a restore is running right now, finish it with 'sluice topic restore {names[0]}'.");
     }
 
     /// <summary>The limit is that of the alarm. Whoever has deleted a topic to end the alarm must learn why it goes on.</summary>

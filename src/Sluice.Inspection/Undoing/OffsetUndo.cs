@@ -41,10 +41,12 @@ internal sealed class OffsetUndo(IAdminClient admin, string name, Action<string>
     {
         AuditLogDescription log = await ReadLogAsync(new AuditFilter { Resource = name, Action = "group", Limit = int.MaxValue });
         foreach (string problem in log.Problems) warn(problem);
-        List<OffsetEntry> entries = [.. log.Entries.Select(entry => OffsetEntry.Read(entry, IsChosen)).OfType<OffsetEntry>()];
+        IReadOnlyList<TopicDescription> topics = await admin.DescribeAllTopicsAsync(stop);
+        var restoredNames = topics.ToLookup(static topic => UndoRules.ParkedPrefix + topic.Id, static topic => topic.Name);
+        List<OffsetEntry> entries = [.. log.Entries.Select(entry => OffsetEntry.Read(entry, IsMeant)).OfType<OffsetEntry>()];
         OffsetEntry chosen = UndoRules.Choose(name, entries, entryId);
         bool isShare = group is null ? AssumesShare || UndoRules.WasShareGroup(log.Entries) : group.Kind == GroupKind.Share;
-        (OffsetEntry entry, List<string> lost) = await FollowTopicsAsync(chosen);
+        (OffsetEntry entry, List<string> lost) = await FollowTopicsAsync(chosen, topics);
         if (entry.Changes.Count + entry.Unknown.Count == 0)
             throw new UndoException($"The {entry.Origin} can't be undone. Nothing was changed.\n{string.Join('\n', lost)}");
 
@@ -55,6 +57,9 @@ internal sealed class OffsetUndo(IAdminClient admin, string name, Action<string>
         var bounds = restored.ToDictionary(static partition => partition, partition => (starts[partition], ends[partition]));
         UndoPlan plan = UndoRules.Plan(entry, entries.Skip(entries.IndexOf(chosen) + 1), isShare, current, bounds);
         return plan with { Gaps = [.. lost, .. plan.Gaps] };
+
+        bool IsMeant(TopicPartition partition) =>
+            IsChosen(new TopicPartition(restoredNames[partition.Topic].FirstOrDefault() ?? partition.Topic, partition.Partition));
     }
 
     public async Task<List<AdminResult<TopicPartition>>> ApplyAsync(UndoPlan plan)
@@ -90,11 +95,10 @@ internal sealed class OffsetUndo(IAdminClient admin, string name, Action<string>
     /// Offsets belong to a topic, not to its name. In a new topic with the same name, they would skip records that the group has never
     /// read. A restored topic has its old id, but may have another name. Also returns why topics are left out.
     /// </summary>
-    private async Task<(OffsetEntry, List<string>)> FollowTopicsAsync(OffsetEntry entry)
+    private async Task<(OffsetEntry, List<string>)> FollowTopicsAsync(OffsetEntry entry, IReadOnlyList<TopicDescription> topics)
     {
         var filter = new AuditFilter { Action = AuditActions.TopicDelete, Since = entry.Source.Time, Limit = int.MaxValue };
         ILookup<string, AuditEntry> deletions = (await ReadLogAsync(filter)).Entries.ToLookup(static deletion => deletion.Resource);
-        IReadOnlyList<TopicDescription> topics = await admin.DescribeAllTopicsAsync(stop);
         Dictionary<string, TopicDescription> byName = topics.ToDictionary(static topic => topic.Name);
         ILookup<string, TopicDescription> byId = topics.ToLookup(static topic => topic.Id.ToString());
         Dictionary<TopicPartition, (long?, long?)> changes = [];

@@ -6,10 +6,10 @@ namespace Sluice.Inspection.Undoing;
 /// <summary>Decides which offsets an undo restores, for the command and the console. It does no I/O.</summary>
 internal static class UndoRules
 {
-    private const int MostListed = 5;
-
     /// <summary>While a topic is deleted and kept, the coordinator has its offsets under this prefix and the topic's id.</summary>
-    private const string ParkedPrefix = "__deleted.";
+    public const string ParkedPrefix = "__deleted.";
+
+    private const int MostListed = 5;
 
     /// <summary>Returns the entry to take back: the one with this id, or else the last.</summary>
     /// <param name="group">The name of the group.</param>

@@ -1,3 +1,4 @@
+using Sluice.Inspection.Restoring;
 using Sluice.WebConsole.Watching;
 
 namespace Sluice.WebConsole.Topics;
@@ -40,8 +41,20 @@ internal static class DeletedTopicsApi
         string name = (await call.ReadAsync(TopicsJson.Default.TopicRestoration)).Name ?? "";
         if (NewTopic.FindNameProblem(name) is { } problem) throw new ProblemException(400, problem);
         call.Audit($"restore the deleted topic {id} as {name}");
-        await call.Admin.RestoreTopicAsync(id, name, cancellationToken: call.Cancellation);
-        await call.Watch.ShowAsync(snapshot => snapshot.Topics.ContainsKey(name), call.Cancellation);
+        string? lastStep = null;
+        try
+        {
+            await new TopicRestorer(call.Kafka, step => lastStep = step).RestoreAsync(id, name, acceptLoss: false, call.Cancellation);
+        }
+        catch (RestoreException refusal)
+        {
+            throw new ProblemException(409, refusal.Message);
+        }
+        catch (OperationCanceledException) when (lastStep is not null)
+        {
+            throw new ProblemException(504, $"The restore is not finished. {lastStep} Restore again to go on, here or with the command.");
+        }
+        await call.Watch.ShowAsync(snapshot => snapshot.Topics.GetValueOrDefault(name)?.Description.Id == id, call.Cancellation);
     }
 
     private static Task PurgeAsync(Call call)

@@ -77,7 +77,7 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
         Run("group delete NAME --yes");
         Assert.Contains("topic restore", Run("group reset NAME --undo --yes", ExitCode.NotFound).Error, StringComparison.Ordinal);
         Run("topic restore NAME");
-        Run("group reset NAME --undo --yes");
+        Run("group reset NAME --undo -t NAME --yes");
         Assert.Equal(1, ReadOffset());
     }
 

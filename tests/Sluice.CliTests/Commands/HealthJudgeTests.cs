@@ -158,6 +158,13 @@ public sealed class HealthJudgeTests
         Assert.Equal(isFound, report.Findings.Any(static finding => finding.Kind == "topic-recreated"));
     }
 
+    [Fact]
+    public void A_restore_that_was_interrupted_is_named_with_the_command_that_finishes_it()
+    {
+        HealthFinding finding = Find("restore-unfinished", Snapshot() with { Topics = [new("__restoring.a", Uuid.Zero, false, [])] });
+        Assert.Contains("'sluice topic restore a'", finding.Remedy, StringComparison.Ordinal);
+    }
+
     private static Dictionary<string, ConfigValue> Setting(string name, string value) => new() { [name] = new(value, ConfigOrigin.Topic) };
 
     private static HealthFinding Find(string kind, HealthSnapshot snapshot) =>
