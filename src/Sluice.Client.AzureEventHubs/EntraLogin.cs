@@ -94,7 +94,9 @@ internal sealed class EntraLogin : ICloudLogin
         {
             if (!Path.GetExtension(path).Equals(".pem", StringComparison.OrdinalIgnoreCase))
                 return X509CertificateLoader.LoadPkcs12FromFile(path, password);
-            return password is null ? X509Certificate2.CreateFromPemFile(path) : X509Certificate2.CreateFromEncryptedPemFile(path, password);
+            return password is null
+                ? X509Certificate2.CreateFromPemFile(path)
+                : X509Certificate2.CreateFromEncryptedPemFile(path, password);
         }
         catch (Exception failure) when (failure is IOException or CryptographicException or UnauthorizedAccessException)
         {

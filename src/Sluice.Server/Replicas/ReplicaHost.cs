@@ -306,7 +306,7 @@ internal sealed class ReplicaHost(
         {
             // A topic that was replaced stays closed until its replicas are retired.
             if (!_hosted.TryGetValue(id, out HostedTopic? topic) || image.Topics.Find(id) is null) continue;
-            foreach (Partition? partition in topic.Partitions) partition?.Obey(after.HoldOf(id));
+            foreach (Partition? partition in topic.Partitions) partition?.CloseBy(after.HoldOf(id).ClosingToken);
         }
     }
 
@@ -318,7 +318,7 @@ internal sealed class ReplicaHost(
             IsPostponed = _postponed.Contains(name),
             Restoration = topic.Restoration,
         };
-        partition.Obey(_image.KeptTopics.HoldOf(topic.Id));
+        partition.CloseBy(_image.KeptTopics.HoldOf(topic.Id).ClosingToken);
         if (topic.Restoration is not null) _logs.FinishRestore(partition, lane);
         return partition;
     }

@@ -18,9 +18,9 @@ internal static class LogRemovals
         return fromOffset < end ? end : 0;
     }
 
-    /// <summary>Under the lock: true if the log may copy from one with this mark without <see cref="TryInherit"/>.</summary>
-    public static bool Covers(this PartitionLog log, RemovalMark mark) =>
-        log.State.Removals.With(mark, log.State.Epochs, log.State.LogEndOffset) == log.State.Removals;
+    /// <summary>Under the lock: true if the log may copy from a leader with these removals without <see cref="TryInherit"/>.</summary>
+    public static bool Covers(this PartitionLog log, long endOffset, int leaderEpoch) =>
+        log.State.Removals.With(new RemovalMark(endOffset, leaderEpoch), log.State.Epochs, log.State.LogEndOffset) == log.State.Removals;
 
     /// <summary>Writer: takes over the mark of the leader, durably. Returns false if the disk is full or has failed.</summary>
     public static bool TryInherit(this PartitionLog log, RemovalMark mark)

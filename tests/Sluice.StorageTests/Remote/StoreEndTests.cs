@@ -3,9 +3,11 @@ using Xunit;
 
 namespace Sluice.Tests.Storage.Remote;
 
-public sealed class StoreEndTests
+public sealed class StoreEndTests : IDisposable
 {
     private readonly MemoryStore _store = new();
+
+    public void Dispose() => _store.Dispose();
 
     [Theory]
     [InlineData(0, "blank", "None")]

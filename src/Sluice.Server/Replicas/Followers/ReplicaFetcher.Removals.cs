@@ -9,7 +9,7 @@ internal sealed partial class ReplicaFetcher
     /// <summary>On a full disk, no records are taken, and the leader's log start must still get through to make room.</summary>
     private static bool MustInheritRemovals(FollowedPartition followed, in FetchedPartition fetched) =>
         fetched.RemovedEnd > 0 && !followed.WantsOnlyOffsets
-        && !followed.Partition.Covers(new RemovalMark(fetched.RemovedEnd, followed.LeaderEpoch));
+        && !followed.Partition.CoversRemovals(fetched.RemovedEnd, followed.LeaderEpoch);
 
     /// <summary>The copy will lack what the leader's log lacks. If this replica leads one day, its followers must hear of that.</summary>
     private void InheritRemovals(FollowedPartition followed, long removedEnd)

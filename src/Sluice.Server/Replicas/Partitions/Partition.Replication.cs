@@ -3,7 +3,6 @@ using Sluice.Base.Lanes;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Isr;
 using Sluice.Server.Network.Quotas;
-using Sluice.Storage.Compaction;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas.Partitions;
@@ -102,11 +101,11 @@ internal sealed partial class Partition
         return _leader?.PostponesRemovals(now) == true;
     }
 
-    /// <inheritdoc cref="PartitionLog.Covers"/>
-    public bool Covers(RemovalMark mark)
+    /// <inheritdoc cref="LogRemovals.Covers"/>
+    public bool CoversRemovals(long endOffset, int leaderEpoch)
     {
         using var held = _lock.EnterScope();
-        return _log?.Covers(mark) != false;
+        return _log?.Covers(endOffset, leaderEpoch) != false;
     }
 
     /// <summary>Asks the controller to remove the followers that have been behind for too long from the in-sync replicas.</summary>

@@ -17,7 +17,8 @@ internal sealed partial class Partition
     /// <inheritdoc cref="TopicImage.FirstName"/>
     public string FirstTopicName => Restoration?.FirstName ?? Name.Topic;
 
-    public void Obey(TopicHold hold) => Volatile.Write(ref _closedBy, hold.Scope.HasFlag(HoldScope.Records) ? hold.Token : 0);
+    /// <summary>Refuses the records of clients under the hold with this token, or takes them again with 0.</summary>
+    public void CloseBy(long token) => Volatile.Write(ref _closedBy, token);
 
     /// <summary>Like <see cref="Append"/>, for records that a client has sent.</summary>
     public AppendOutcome AppendOfClient(Span<BatchAppend> batches, Lane lane, Instant now, WakeList wake)

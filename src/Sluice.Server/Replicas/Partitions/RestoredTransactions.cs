@@ -23,7 +23,7 @@ internal static class RestoredTransactions
     public static bool TryEnd(Partition partition, PartitionLog log, Lane lane, WakeList wake)
     {
         RestoredPartition? restored = partition.Restoration?.Partition(partition.Name.Partition);
-        StoreEnd? store = partition.StoreEnd;
+        StoreEnd? store = partition.Clearance?.End;
         long decidedEnd = Math.Max(restored?.EndOffset ?? 0, store?.DecidedEnd ?? 0);
         if (decidedEnd == 0) return true;
         ProducerEntrySummary[] producers;
