@@ -19,7 +19,6 @@ internal sealed class RecordCopier(RestoreCalls calls, TopicDescription source, 
     private readonly IProducer<byte[]?, byte[]?> _producer = calls.Client.CreateProducer<byte[]?, byte[]?>(new ProducerConfig
     {
         TransactionalId = KeepingRules.StagingPrefix + staged.Id,
-        CompressionType = CompressionType.Lz4,
         MaxRequestSize = MaxRecordBytes,
         BufferMemory = MaxRecordBytes,
     });
