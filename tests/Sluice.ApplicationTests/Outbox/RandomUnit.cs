@@ -68,7 +68,8 @@ internal sealed class RandomUnit
                 await context.Database.CreateExecutionStrategy().ExecuteAsync(() => AttemptAsync(context, ids, run, faults));
                 return null;
             }
-            catch (Exception failure) when (failure is DbException or DbUpdateException or TimeoutException or InvalidOperationException)
+            catch (Exception failure) when (failure
+                is DbException or DbUpdateException or TimeoutException or InvalidOperationException or RetryLimitExceededException)
             {
                 if (Retry != Retrying.OwnLoop || attempt > 0) return failure;
                 // Without a transaction, nothing has ended, and an event that is added again is a second one.

@@ -78,6 +78,7 @@ internal sealed class UnitsOfWork(Shop shop, string connectionString)
         context.Add(new Warehouse.Item());
         Exception? later = await Record.ExceptionAsync(() => context.SaveChangesAsync());
         bool isExpected = later is null or DbUpdateConcurrencyException || later.Message.StartsWith("SLU521", StringComparison.Ordinal);
+        isExpected |= _faults.HasLostAcknowledgement; // The rows that are still pending may exist already.
         if (!isExpected) _problems.Add($"{story}: the next save throws {later!.GetBaseException().Message}");
         return _faults.Failed is not null;
     }
