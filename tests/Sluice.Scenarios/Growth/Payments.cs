@@ -87,7 +87,8 @@ internal sealed class Payments(Machines machines) : IDisposable
         Dictionary<TopicPartition, long> ends = (await kafka.Admin.ListOffsetsAsync(partitions, OffsetSpec.Latest))
             .ToDictionary(static end => end.Item, static end => (long)end.EnsureSuccess().Offset);
         HashSet<TopicPartition> unread = [.. partitions.Where(partition => ends[partition] > 0)];
-        await using var consumer = kafka.CreateConsumer<string, string>(new ConsumerConfig { IsolationLevel = IsolationLevel.ReadCommitted });
+        var committed = new ConsumerConfig { IsolationLevel = IsolationLevel.ReadCommitted };
+        await using var consumer = kafka.CreateConsumer<string, string>(committed);
         consumer.Assign([.. partitions.Select(static one => new TopicPartitionOffset(Topic, one.Partition, Offset.Beginning))]);
         List<string> records = [];
         while (unread.Count > 0)

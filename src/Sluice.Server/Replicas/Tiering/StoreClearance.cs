@@ -6,7 +6,7 @@ using Sluice.Storage.Remote;
 namespace Sluice.Server.Replicas.Tiering;
 
 /// <summary>Lets an elected replica lead only when it knows as much as tiered storage. Owned by the replica lane.</summary>
-internal sealed class StoreClearance(Partition partition, ReplicaServices services)
+internal sealed class StoreClearance(Partition partition, PartitionServices services)
 {
     /// <summary>The last epoch in which the replica was free to lead, or −1.</summary>
     private int _clearedEpoch = -1;
