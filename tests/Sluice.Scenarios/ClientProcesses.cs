@@ -14,7 +14,8 @@ internal sealed class ClientProcesses : IDisposable
     public ClientProcesses(string folder)
     {
         string libraries = ApacheKafka.Libraries;
-        string[] jars = [.. Directory.GetFiles(libraries, "kafka-clients-*"), .. Directory.GetFiles(libraries, "slf4j-api-*")];
+        string[] patterns = ["kafka-clients-*", "slf4j-api-*", "lz4-java-*"];
+        string[] jars = [.. patterns.SelectMany(pattern => Directory.GetFiles(libraries, pattern))];
         _classPath = string.Join(Path.PathSeparator, [_classes.Path, .. jars]);
         string[] sources = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, folder), "*.java");
         SluiceProgram.Succeed("javac", ["-cp", _classPath, "-d", _classes.Path, .. sources]);

@@ -1,6 +1,7 @@
 import java.io.FileReader;
 import java.time.Duration;
 import java.util.*;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.KafkaException;
@@ -34,7 +35,8 @@ public class Payments {
                 try {
                     for (var read : consumer.poll(Duration.ofSeconds(1))) System.out.println("read " + read.value());
                 } catch (KafkaException failure) {
-                    System.out.println("the consumer says " + failure);
+                    System.out.println("the consumer says " + failure + ", " + failure.getCause());
+                    LockSupport.parkNanos(1_000_000_000);
                 }
             }
         }
