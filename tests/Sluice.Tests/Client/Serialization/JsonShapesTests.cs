@@ -63,7 +63,7 @@ public sealed class JsonShapesTests
     }
 
     private static bool IsWarnedOf(JsonContracts contracts, Type type) =>
-        new JsonLosses(contracts, JsonForm.Newtonsoft).Describe(type)?.Contains("OverHolder", StringComparison.Ordinal) == true;
+        new JsonLosses(contracts, form: default).Describe(type)?.Contains("OverHolder", StringComparison.Ordinal) == true;
 
     private static void RoundTrip<T>(JsonContracts contracts, T sample)
     {

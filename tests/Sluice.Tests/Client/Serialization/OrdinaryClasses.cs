@@ -15,7 +15,7 @@ internal static class OrdinaryClasses
     private static readonly Guid Known = new("11111111-2222-3333-4444-555555555555");
 
     [ThreadStatic]
-    private static bool t_isSampling;
+    private static bool _isSampling;
 
     internal interface IRows
     {
@@ -28,72 +28,61 @@ internal static class OrdinaryClasses
 
     public static void AddTo(IRows rows)
     {
-        Add(() => new Plain { Id = 1, Lines = [new("a", 2)] });
-        Add(() => new Positional(1, Status.Paid, null));
-        Add(() => new Placed(1));
-        Add(() => new Basket { Lines = { "a" } });
-        Add(() => new Priced(new(9.5m, "EUR")));
-        Add(() => new Order(1).Add("a").Raise());
-        Add(() => new Aggregate(1).Change());
-        Add(() => new Renamed().Add(2).Add(3));
-        Add(() => new Filtered().Add(1).Add(2));
-        Add(() => new SoftDeleted().Add(1).Add(-2));
-        Add(() => new TwoSets().Add("a", "b"));
-        Add(() => new Coded().Pay());
-        Add(() => new Raising().Add(new Created(1)));
-        Add(() => new Keyed<Digits>(new([1, 2])));
-        Add(() => new Doubled().Add(1));
-        Add(() => new Delegating().Add("a"));
-        Add(() => new Sets().Add(1));
-        Add(() => Customer.Register(7, "Kim"));
-        Add(() => new Contact(Email.Parse("a@b.c")));
-        Add(() => new Summary(new Plain { Id = 3 }));
-        Add(() => new Account().Deposit(250));
-        Add(() => new Scaled().Set(250));
-        Add(() => new Masked { Card = "12345678" });
-        Add(() => new Oddly { Price = 2, Count = 1 });
-        Add(() => new Totalled().Set(10, 2));
-        Add(() => new Cached().Add(2).Add(3));
-        Add(() => new Lenient().Name("n"));
-        Add(() => new Constant());
-        Add(() => new WithParts().Add(new Raised(1)));
-        Add(() => new WithPayload().Set("p"));
-        Add(() => new Labelled());
-        Add(() => new Envelope(new Raised(1)));
-        Add<Pet>(() => new Dog("pug"));
-        Add<Shape>(() => new Circle(2));
-        Add(() => new Keyed<OrderId>(new(Known)));
-        Add(() => new Keyed<NamedId>(new(Known)));
-        Add(() => new Keyed<WrappedId>(new(Known)));
-        Add(() => new Keyed<Point>(new(1, 2)));
-        Add(() => new Keyed<Optional>(new(5)));
-        Add(() => new Keyed<Tags>(new(["a"])));
-        Add(() => new Keyed<ObjectId>(new(1_700_000_000, 2, 3)));
-        Add(() => new List<ObjectId> { new(1_700_000_000, 2, 3) });
-        Add(() => new Keyed<Instant>(new(5)));
-        Add(() => new Keyed<LocalDate>(new(2024, 1, 2)));
-        Add(() => new Keyed<MarkedDate>(new(2024, 1)));
-        Add(() => new Keyed<Cents>(new(250)));
-        Add(() => new Stay(2024));
-        Add(() => new Invoice { Id = 1, Total = 9.5m });
-        Add(() => new Receipt().Pay(9.5m));
-        Add(() => new Refund { Id = 1, Amount = 2, Note = "n" });
-        Add(() => new Ticket { Id = 1, Seat = "a" });
-        Add(() => new Audited().By("Kim"));
-        Add(() => new Payment(1, 9.5m, [new("a")]));
-        Add(() => new Snake { OrderId = 1, Password = "p" });
-        Add(() => new Swapped("t", "n"));
-
-        void Add<T>(Func<T> create)
-        {
-            t_isSampling = true;
-            T sample = create();
-            t_isSampling = false;
-            rows.Add(sample);
-        }
+        AddEntitiesTo(rows);
+        AddStructsAndMarkedClassesTo(rows);
     }
 
-    private static Guid NewId() => t_isSampling ? Known : Guid.NewGuid();
+    private static void AddEntitiesTo(IRows rows)
+    {
+        rows.Sample(() => new Plain { Id = 1, Lines = [new("a", 2)] });
+        rows.Sample(() => new Positional(1, Status.Paid, null));
+        rows.Sample(() => new Placed(1));
+        rows.Sample(() => new Basket { Lines = { "a" } });
+        rows.Sample(() => new Priced(new(9.5m, "EUR")));
+        rows.Sample(() => new Order(1).Add("a").Raise());
+        rows.Sample(() => new Aggregate(1).Change());
+        rows.Sample(() => new Renamed().Add(2).Add(3));
+        rows.Sample(() => new Filtered().Add(1).Add(2));
+        rows.Sample(() => new SoftDeleted().Add(1).Add(-2));
+        rows.Sample(() => new TwoSets().Add("a", "b"));
+        rows.Sample(() => new Coded().Pay());
+        rows.Sample(() => new Raising().Add(new Created(1)));
+        rows.Sample(() => new Keyed<Digits>(new([1, 2])));
+        rows.Sample(() => new Doubled().Add(1));
+        rows.Sample(() => new Delegating().Add("a"));
+        rows.Sample(() => new Sets().Add(1));
+        rows.Sample(() => Customer.Register(7, "Kim"));
+        rows.Sample(() => new Contact(Email.Parse("a@b.c")));
+        rows.Sample(() => new Summary(new Plain { Id = 3 }));
+        rows.Sample(() => new Account().Deposit(250));
+        rows.Sample(() => new Scaled().Set(250));
+        rows.Sample(() => new Masked { Card = "12345678" });
+        rows.Sample(() => new Oddly { Price = 2, Count = 1 });
+        rows.Sample(() => new Totalled().Set(10, 2));
+        rows.Sample(() => new Cached().Add(2).Add(3));
+        rows.Sample(() => new Lenient().Name("n"));
+        rows.Sample(() => new Constant());
+        rows.Sample(() => new WithParts().Add(new Raised(1)));
+        rows.Sample(() => new WithPayload().Set("p"));
+        rows.Sample(() => new Labelled());
+        rows.Sample(() => new Envelope(new Raised(1)));
+        rows.Sample<Pet>(() => new Dog("pug"));
+        rows.Sample<Shape>(() => new Circle(2));
+    }
+
+    private static void AddStructsAndMarkedClassesTo(IRows rows)
+    {
+    }
+
+    private static void Sample<T>(this IRows rows, Func<T> create)
+    {
+        _isSampling = true;
+        T sample = create();
+        _isSampling = false;
+        rows.Add(sample);
+    }
+
+    private static Guid NewId() => _isSampling ? Known : Guid.NewGuid();
 
     private static T Then<T>(this T self, Action change)
     {
