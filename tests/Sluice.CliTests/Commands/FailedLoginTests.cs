@@ -1,4 +1,6 @@
 using Sluice.Cli.Commands.Doctor;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Support.Clients;
 using Sluice.Testing;
 using Xunit;
 
@@ -54,6 +56,16 @@ public sealed class FailedLoginTests
             () => RunningCommand.Run($"topic list -b {cluster.BootstrapServers} --command-config {directory["settings"]}"));
 
         Assert.StartsWith("error: The cluster responds, but the OAuth provider does not.", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("AWS_MSK_IAM", "Check the credentials for your cloud")]
+    [InlineData("OAUTHBEARER", "Check the credentials for your cloud")]
+    [InlineData("GSSAPI", "Check its address")]
+    public void A_cloud_that_gives_no_token_is_not_taken_for_a_wrong_address(string mechanism, string advice)
+    {
+        ClientProperties settings = new ClientProperties().Set("security.protocol", "SASL_SSL").Set("sasl.mechanism", mechanism);
+        Assert.Contains(advice, new ChosenCluster(settings, null).DescribeFailedProvider("No token."), StringComparison.Ordinal);
     }
 
     [Theory]

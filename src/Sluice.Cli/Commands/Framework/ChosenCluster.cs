@@ -120,6 +120,12 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
             : null;
     }
 
+    /// <summary>A cloud's provider has no address in the settings, and mostly fails because the person has no credentials.</summary>
+    public string DescribeFailedProvider(string why) => MayUseCloudLogin
+        ? $"The cluster responds, but there is no token for the login.\n{why}\n"
+            + "Check the credentials for your cloud, for example with 'aws sts get-caller-identity' or 'az account get-access-token'."
+        : $"The cluster responds, but {Provider ?? "the provider of logins"} does not.\n{why}\nCheck its address, and that it runs.";
+
     /// <summary>What a context says about logging in to its registry doesn't hold for another one.</summary>
     private static void AddContext(ClientProperties flags, IReadOnlyDictionary<string, string> context)
     {
@@ -134,10 +140,7 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
     private string? Find(string setting) => Properties.Values.GetValueOrDefault(setting)?.ToUpperInvariant();
 
     private CommandFailedException ProviderUnreachable(string why) =>
-        new($"The cluster responds, but {Provider ?? "the provider of logins"} does not.\n{why}\nCheck its address, and that it runs.")
-        {
-            Code = ExitCode.Unreachable,
-        };
+        new(DescribeFailedProvider(why)) { Code = ExitCode.Unreachable };
 
     private CommandFailedException TimedOut() => Provider is null
         ? Unreachable("Nothing has answered in time. Is it the port of a broker?")
