@@ -187,16 +187,9 @@ internal sealed class JsonContracts
         if (Nullable.GetUnderlyingType(type) is not null) return; // the contract of the underlying type has the guard
         RemoveMachinery(contract);
         if (((JsonMarks.AreOn(type) ? FollowAttributes(contract) : null) ?? UnfitTypes.FindLoss(contract)) is { } problem)
-        {
             contract.OnSerializing = _ => throw UnfitTypes.Refuse(type, problem);
-        }
         else if (!type.IsSealed && contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null })
-        {
-            contract.OnSerializing += value =>
-            {
-                if (value.GetType() != type) ThrowIfLarger(type, value.GetType());
-            };
-        }
+            contract.OnSerializing += value => ThrowIfLarger(type, value.GetType());
         if (contract.Properties.Any(static property => property is { Get: not null, Set: null, AssociatedParameter: null }))
             JsonLosses.GuardStructs(contract, this);
     }
@@ -213,6 +206,7 @@ internal sealed class JsonContracts
 
     private void ThrowIfLarger(Type declared, Type actual)
     {
+        if (actual == declared) return;
         if ((_cuts ??= []).GetOrAdd((declared, actual), static (types, self) => self.FindCut(types), this) is not { } cut) return;
         string otherWay = Given.ReferenceHandler is null ? "make it abstract" : "declare the member as object";
         throw new InvalidOperationException(
@@ -223,9 +217,8 @@ internal sealed class JsonContracts
     /// <summary>Says what goes wrong if a value is written as its declared type, or returns null.</summary>
     private string? FindCut((Type Declared, Type Actual) types)
     {
-        foreach (JsonPropertyInfo property in Whole.GetTypeInfo(types.Declared).Properties)
+        foreach (JsonPropertyInfo property in _form == JsonForm.Plain ? [] : Whole.GetTypeInfo(types.Declared).Properties)
         {
-            if (_form == JsonForm.Plain) break;
             if (property is { Get: not null, AttributeProvider: MemberInfo member } && JsonMarks.Of(member, types.Actual).IsIgnored)
                 return $"show \"{property.Name}\", which it ignores";
         }

@@ -50,12 +50,12 @@ internal sealed class JsonCreation
     /// <param name="given">The application's contract.</param>
     public static bool CanCreate(JsonTypeInfo given, JsonContracts contracts) => given switch
     {
-        { Kind: JsonTypeInfoKind.None } or { CreateObject: not null } => true,
+        { Kind: JsonTypeInfoKind.None } or { CreateObject: not null, Type.Name: not ("ArraySegment`1" or "StringCollection") } => true,
         { Type.IsAbstract: true, PolymorphismOptions: { } of } => of.DerivedTypes.All(static one => one.TypeDiscriminator is not null),
         { Kind: JsonTypeInfoKind.Object } => !given.Type.IsAbstract && new JsonCreation(given) is var made
             && (made._isUsualPossible || made._startsBlank || (made._chosen is { } one && (one.IsPublic || !made.HasFixedInstances()))),
         _ when given.Options.ReferenceHandler is null && JsonReadOnlyCollections.FindConverter(given.Type, contracts) is not null => true,
-        { Type.Name: "IReadOnlySet`1" } => false,
+        { Type.Name: "IReadOnlySet`1" or "ArraySegment`1" or "KeyCollection" or "ValueCollection" } => false,
         _ => given.Type.IsArray || given.Type.Namespace is "System" or "System.Collections.Generic" or "System.Collections.Immutable",
     };
 
@@ -82,10 +82,9 @@ internal sealed class JsonCreation
             return;
         }
         // The generated setter of an init property only throws.
-        foreach (JsonPropertyInfo property in _contract.Properties)
+        foreach (JsonPropertyInfo property in _contract.Properties.Where(static one => one.Set is not null))
         {
-            if (property is { Set: not null, AttributeProvider: PropertyInfo { SetMethod.IsPublic: true } member })
-                property.Set = member.SetValue;
+            if (property.AttributeProvider is PropertyInfo { SetMethod.IsPublic: true } member) property.Set = member.SetValue;
         }
         _contract.CreateObject = _startsBlank || _members.Length > 0
             ? () => RuntimeHelpers.GetUninitializedObject(_contract.Type)

@@ -33,13 +33,12 @@ internal sealed class JsonEnumTexts : JsonConverter<object>
     public static bool HasOwnConverter(Type type, JsonSerializerOptions options) => type.IsDefined(typeof(JsonConverterAttribute), false)
         || options.Converters.TakeWhile(static converter => converter is not ForMarkedTypes).Any(converter => converter.CanConvert(type));
 
+    public static Type Unwrap(Type type) => Nullable.GetUnderlyingType(type) ?? type;
+
     public override bool CanConvert(Type typeToConvert) => Unwrap(typeToConvert) == _type;
 
-    public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-    {
-        if (reader.TokenType != JsonTokenType.Number) return Parse(reader.GetString()!);
-        return Parse(reader.GetDecimal().ToString("G29", CultureInfo.InvariantCulture));
-    }
+    public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => Parse(
+        reader.TokenType == JsonTokenType.Number ? reader.GetDecimal().ToString("G29", CultureInfo.InvariantCulture) : reader.GetString()!);
 
     public override object ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         Parse(reader.GetString()!);
@@ -53,8 +52,6 @@ internal sealed class JsonEnumTexts : JsonConverter<object>
 
     public override void WriteAsPropertyName(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
         writer.WritePropertyName(Format(value));
-
-    private static Type Unwrap(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 
     private string Format(object value) => _texts.GetValueOrDefault(value) ?? string.Join(
         ", ", value.ToString()!.Split(", ").Select(flag => _texts.GetValueOrDefault(Enum.Parse(_type, flag)) ?? flag));

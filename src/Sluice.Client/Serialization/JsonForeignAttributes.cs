@@ -94,7 +94,7 @@ internal static class JsonForeignAttributes
 
     /// <summary>Returns the converter for a member that has StringEnumConverter, or null.</summary>
     public static JsonEnumTexts? FindEnumTexts(JsonPropertyInfo property, JsonMarks marks) =>
-        marks.HasEnumNames && Unwrap(property) is { IsEnum: true } type && !HasOwnForm(property, marks)
+        marks.HasEnumNames && JsonEnumTexts.Unwrap(property.PropertyType) is { IsEnum: true } type && !HasOwnForm(property, marks)
             ? new(type, marks.EnumPolicy)
             : null;
 
@@ -180,10 +180,9 @@ internal static class JsonForeignAttributes
         return null;
     }
 
-    private static bool HasOwnForm(JsonPropertyInfo property, JsonMarks marks) => property.CustomConverter is not null
-        || marks.HasOwn<JsonIncludeAttribute>() || JsonEnumTexts.HasOwnConverter(Unwrap(property), property.Options);
-
-    private static Type Unwrap(JsonPropertyInfo property) => Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
+    private static bool HasOwnForm(JsonPropertyInfo property, JsonMarks marks) =>
+        property.CustomConverter is not null || marks.HasOwn<JsonIncludeAttribute>()
+        || JsonEnumTexts.HasOwnConverter(JsonEnumTexts.Unwrap(property.PropertyType), property.Options);
 
     private static void AddDemands(JsonTypeInfo contract, JsonPropertyInfo property, MemberInfo member, JsonMarks marks)
     {

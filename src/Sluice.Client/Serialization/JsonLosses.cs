@@ -70,11 +70,8 @@ internal sealed class JsonLosses(JsonContracts contracts, JsonForm form)
     private void VisitMembers(JsonTypeInfo contract)
     {
         var plan = new JsonReadBack(contract, contracts);
-        // A number under another name is probably in another unit.
-        FieldInfo? lost = plan.Unshown ?? Array.Find(plan.Unnamed, static one =>
-            !one.FieldType.IsEnum && Type.GetTypeCode(one.FieldType) is >= TypeCode.SByte and <= TypeCode.Decimal);
-        if (lost is not null && !plan.IsCopied && plan.Unset.Any(static member => !member.IsCertain && !member.IsNamed))
-            _found.Add($"{contract.Type.Name} has no member that is named after its field {lost.Name}, which may be lost.");
+        if (!plan.IsCopied && plan.FindHidden() is { } lost)
+            _found.Add($"{contract.Type.Name} has no member that returns its field {lost.Name} as it is, so that may be lost.");
         if (JsonMarks.Of(contract.Type).IsOptIn && plan.IsBlind(contract.Type))
             _found.Add($"Private members of {contract.Type.Name} with attributes are not seen.");
         foreach (JsonPropertyInfo property in contract.Properties)

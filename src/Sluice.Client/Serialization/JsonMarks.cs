@@ -63,15 +63,9 @@ internal sealed class JsonMarks
     };
 
     /// <summary>The name that an attribute gives the member, or null.</summary>
-    public string? Name
-    {
-        get
-        {
-            if ((Find("JsonProperty", "PropertyName") ?? First("JsonProperty")) is string chosen) return chosen;
-            if (IsDataMember && Find("DataMember", "Name") is string ofContract) return ofContract;
-            return _target is MemberInfo member ? ToPolicy(Strategy)?.ConvertName(member.Name) : null;
-        }
-    }
+    public string? Name => (Find("JsonProperty", "PropertyName") ?? First("JsonProperty")) as string
+        ?? (IsDataMember ? Find("DataMember", "Name") as string : null)
+        ?? (_target is MemberInfo member ? ToPolicy(Strategy)?.ConvertName(member.Name) : null);
 
     private bool IsDataMember => Has("DataMember") && _owner?.Has("DataContract") == true;
 

@@ -37,7 +37,7 @@ internal sealed class JsonMembers
         if (takesAnything || _root.Kind != JsonTypeInfoKind.Object) return;
         if (_root.Properties.Count == 0)
             _cannotBeFilled = UnfitTypes.HasState(_root.Type);
-        else if (_root.Properties.Any(CanBeSet) || UnfitTypes.HasState(_root.Type))
+        else if (_root.Properties.Any(static one => one is not { Set: null, AssociatedParameter: null }) || UnfitTypes.HasState(_root.Type))
             _beginnings = [.. _names.Set.Concat(JsonForeignAttributes.FindOtherNames(_root).Keys)
                 .Select(static name => Encoding.UTF8.GetBytes($"{{\"{name}\""))];
     }
@@ -80,16 +80,11 @@ internal sealed class JsonMembers
         if (_beginnings.Length == 0 && !_cannotBeFilled) return;
         if (FindUnread(json) is not { } name) return;
         if (_cannotBeFilled)
-        {
-            throw WrongType(
-                _root.Type, "would stay empty. Give its properties setters, or parameters in its constructor.");
-        }
+            throw WrongType(_root.Type, "would stay empty. Give its properties setters, or parameters in its constructor.");
         throw new JsonException(
             $"SLU2042 The JSON has members such as \"{name}\", but none of {_root.Type}, such as \"{_root.Properties[0].Name}\". It "
             + "probably has another type. To read it as an empty object, mark the type with [JsonUnmappedMemberHandling(Skip)].");
     }
-
-    private static bool CanBeSet(JsonPropertyInfo property) => property.Set is not null || property.AssociatedParameter is not null;
 
     private bool IsKnownWithoutSeparators(ReadOnlySpan<byte> name)
     {
@@ -109,8 +104,7 @@ internal sealed class JsonMembers
     private string? FindUnread(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(
-            json,
-            new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = int.MaxValue });
+            json, new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = int.MaxValue });
         if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return null;
         Utf8JsonReader first = reader;
         Span<char> name = stackalloc char[MaxNameBytes];

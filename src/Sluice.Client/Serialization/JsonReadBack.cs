@@ -25,6 +25,8 @@ internal sealed class JsonReadBack
     private readonly JsonContracts _contracts;
     private readonly ConditionalWeakTable<object, Values> _waiting = [];
     private readonly FieldInfo[] _fields;
+    private readonly MemberInfo[] _members;
+    private readonly JsonUnsetMember[] _triedAtOnce;
 
     // The getters with a body whose members are read anyway. A trial must not change what they return.
     private readonly JsonPropertyInfo[] _others;
@@ -37,18 +39,20 @@ internal sealed class JsonReadBack
         JsonPropertyInfo[] written = [.. contract.Properties.Where(static one => one is { Get: not null, AttributeProvider: MemberInfo })];
         _fields = [.. JsonMarks.Lineage(contract.Type).SelectMany(static part => part.GetFields(JsonMarks.Declared))
             .Where(field => field.IsPublic || contracts.SeesPrivateParts)];
-        MemberInfo[] all = [.. contract.Type.GetProperties(), .. written.Select(MemberOf)];
+        _members = [.. contract.Type.GetProperties(), .. written.Select(MemberOf)];
         Unset = [.. written.Where(IsPassedOver).Select(property =>
             new JsonUnsetMember(property, FindSetter(property), Array.FindAll(_fields, field => MayStore(field, property)), contracts))];
         _others = [.. written.Where(one => !Array.Exists(Unset, unset => unset.Property == one && !(unset.IsNamed && IsCollection(one))))
             .Where(static one => one.AttributeProvider is PropertyInfo member && JsonMarks.FindBackingField(member) is null)];
-        Unnamed = Array.FindAll(_fields, field => HoldsData(field) && !field.IsPublic && !all.Any(one => IsNamedAfter(field, one)));
+        Unnamed = Array.FindAll(_fields, field => HoldsData(field) && !field.IsPublic && !_members.Any(one => IsNamedAfter(field, one)));
         Unshown = Array.Find(Unnamed, field => !Array.Exists(Unset, member => member.Fields.Contains(field)));
+        _triedAtOnce = Array.FindAll(Unset, member => member.IsNamed || written.Length == 1 || HasFieldToItself(member, written));
 
         // The private fields of .NET's own types have rules that a record must not be able to break.
         bool MayStore(FieldInfo field, JsonPropertyInfo of) => !JsonMarks.IsOfSystem(field.DeclaringType!)
             && JsonCollections.Fits(of.PropertyType, field.FieldType)
-            && (IsNamedAfter(field, MemberOf(of)) || !(field.IsPublic || all.Any(other => Owns(other, field, IsCollection(of)))));
+            && (IsNamedAfter(field, MemberOf(of)) || !(field.IsPublic || _members.Any(other => Owns(other, field, IsCollection(of)))
+                || (FindShown(MemberOf(of)) != field && written.Any(other => FindShown(MemberOf(other)) == field))));
 
         // A getter that is named after a collection may show only a part of it, and another getter the whole.
         bool Owns(MemberInfo other, FieldInfo field, bool isCollection) => IsNamedAfter(field, other) && (isCollection
@@ -93,6 +97,12 @@ internal sealed class JsonReadBack
             : Array.Find(_fields, field => HoldsData(field) && !AreSame(field.GetValue(copy), field.GetValue(value)));
     }
 
+    /// <summary>Returns a private field with data that no member passes on, although a getter may compute from it.</summary>
+    public FieldInfo? FindHidden() => Array.Find(_fields, field => HoldsData(field) && !field.IsPublic
+        && Unset.Any(one => !one.IsCertain && (JsonContracts.IsNative ? !one.IsNamed && field == Unshown
+            : (IsNamedAfter(field, one.Member) || Unnamed.Contains(field)) && FindShown(one.Member) is null))
+        && !_members.Any(member => FindShown(member) == field));
+
     public void Apply()
     {
         foreach (JsonUnsetMember member in Unset)
@@ -120,11 +130,16 @@ internal sealed class JsonReadBack
         && (!type.IsInterface || JsonCollections.IsCollection(type)) && !type.IsSubclassOf(typeof(Delegate))
         && type.Name is not ("Object" or "Lock" or "Lazy`1");
 
+    /// <summary>True if no other member shows the member's field, and no setter has a body that could change it afterwards.</summary>
+    private bool HasFieldToItself(JsonUnsetMember member, JsonPropertyInfo[] written) => FindShown(member.Member) is { } field
+        && Unnamed.Contains(field) && written.Count(one => FindShown(MemberOf(one)) == field) == 1
+        && written.All(one => FindSetter(one)?.IsDefined(typeof(CompilerGeneratedAttribute)) != false);
+
     /// <summary>Other getters wait until the object is complete, because they may compute from members that come later.</summary>
     private bool StoresAtOnce(object owner, JsonUnsetMember member, object? value)
     {
         if (member.IsCertain) member.Store(owner, value);
-        return member.IsCertain || ((member.IsNamed || _contract.Properties.Count == 1) && member.TryStore(owner, value));
+        return member.IsCertain || (_triedAtOnce.Contains(member) && member.TryStore(owner, value));
     }
 
     private MethodInfo? FindSetter(JsonPropertyInfo of) => _contracts.SeesPrivateParts && of.AttributeProvider is PropertyInfo property

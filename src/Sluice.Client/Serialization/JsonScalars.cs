@@ -82,16 +82,12 @@ internal static partial class JsonScalars
     {
         // Seconds are written with a fraction. A whole number could have any unit.
         decimal seconds = 0;
-        if (value.ValueKind == JsonValueKind.Number)
-        {
-            if (!value.TryGetDecimal(out seconds) || seconds.Scale == 0) return null;
-        }
-        else if (value.ValueKind == JsonValueKind.String && Duration.Match(value.GetString()!) is { Success: true, Groups: var found })
+        if (value.ValueKind == JsonValueKind.String && Duration.Match(value.GetString()!) is { Success: true, Groups: var found })
         {
             seconds = (Parse(found[2]) * 86_400) + (Parse(found[3]) * 3_600) + (Parse(found[4]) * 60) + Parse(found[5]);
             if (found[1].Success) seconds = -seconds;
         }
-        else
+        else if (value.ValueKind != JsonValueKind.Number || !value.TryGetDecimal(out seconds) || seconds.Scale == 0)
         {
             return null;
         }

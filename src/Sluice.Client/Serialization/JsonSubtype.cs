@@ -21,8 +21,8 @@ internal sealed class JsonSubtype
             else if (property.Get is not null) Added ??= property.Name;
         }
         if (declared.NumberHandling is not null) actual.NumberHandling = declared.NumberHandling;
-        OnlyDeclared = [.. declared.Properties.Where(property =>
-            property.Get is not null && !Writes(actual, property.Name) && !IsOverruled(actual, property, form))];
+        OnlyDeclared = [.. declared.Properties.Where(property => property.Get is not null && !IsOverruled(actual, property, form)
+            && !actual.Properties.Any(written => written.Get is not null && written.Name == property.Name))];
         if (Added is not null) return;
         // The order decides the partition of a key.
         List<string> names = [.. declared.Properties.OrderBy(static property => property.Order).Select(static property => property.Name)];
@@ -36,9 +36,6 @@ internal sealed class JsonSubtype
 
     /// <summary>The properties that only the declared type writes, or that have another name there.</summary>
     public JsonPropertyInfo[] OnlyDeclared { get; } = [];
-
-    private static bool Writes(JsonTypeInfo contract, string name) =>
-        contract.Properties.Any(property => property.Get is not null && property.Name == name);
 
     /// <summary>A password that the class hides must not come back through its interface.</summary>
     private static bool IsOverruled(JsonTypeInfo actual, JsonPropertyInfo original, JsonForm form) => actual.Properties.Any(property =>

@@ -1,5 +1,7 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Reflection.Metadata;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -26,7 +28,7 @@ internal sealed class JsonUnsetMember
         IsAutomatic = Member is not PropertyInfo { GetMethod: { } getter } || getter.IsDefined(typeof(CompilerGeneratedAttribute));
         IsNamed = Array.Exists(fields, field => IsNamedAfter(field, Member));
         Fields = [.. fields.Where(field => IsNamed || IsAutomatic ? IsNamedAfter(field, Member) : field.FieldType != typeof(object))
-            .OrderByDescending(field => field == JsonMarks.FindBackingField(Member))];
+            .OrderByDescending(field => field == (JsonMarks.FindBackingField(Member) ?? FindShown(Member)))];
         _isFilled = !IsAutomatic || JsonCollections.IsMeantToBeFilled(property.PropertyType);
     }
 
@@ -49,6 +51,26 @@ internal sealed class JsonUnsetMember
     public static bool IsNamedAfter(FieldInfo field, MemberInfo member) => member.Name is var name && field.Name is var own
         && ((string[])[name, $"_{name}", $"m_{name}", $"<{name}>P", $"<{name}>k__BackingField", $"{name}@"])
             .Contains(own, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the field that a getter only passes on, also as a view or a copy. Native code has no IL to tell that.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "A getter keeps the fields and methods that it uses.")]
+    public static FieldInfo? FindShown(MemberInfo member)
+    {
+        if (JsonContracts.IsNative || member is not PropertyInfo { GetMethod: { } getter, PropertyType: var type }) return null;
+        (HashSet<MemberInfo> used, Type[] arguments) = ([], getter.DeclaringType!.GenericTypeArguments);
+        for (ReadOnlySpan<byte> il = getter.GetMethodBody()?.GetILAsByteArray(); !il.IsEmpty; il = il[1..])
+        {
+            var code = (ILOpCode)il[0];
+            bool usesMember = code is ILOpCode.Ldfld or ILOpCode.Ldflda or ILOpCode.Call or ILOpCode.Callvirt or ILOpCode.Newobj;
+            if (usesMember) used.Add(getter.Module.ResolveMember(BitConverter.ToInt32(il[1..]), arguments, null)!);
+            if (usesMember || code is ILOpCode.Ldstr or ILOpCode.Ldsfld or ILOpCode.Stfld or ILOpCode.Box) il = il[sizeof(int)..];
+            else if (code is ILOpCode.Br_s or ILOpCode.Brfalse_s or ILOpCode.Brtrue_s) il = il[1..];
+            else if (code is not (<= ILOpCode.Stloc_3 or ILOpCode.Ldnull or ILOpCode.Dup or ILOpCode.Pop or ILOpCode.Ret)) return null;
+        }
+        used.RemoveWhere(static one => one is ConstructorInfo ? JsonCollections.IsCollection(one.DeclaringType!) : one.Name is "AsReadOnly"
+            or "AsEnumerable" or "ToList" or "ToArray" or "ToImmutableArray" or "ToImmutableList" or "Empty" or "GetValueOrDefault");
+        return used.ToArray() is [FieldInfo only] && JsonCollections.Fits(type, only.FieldType) ? only : null;
+    }
 
     public static bool AreSame(object? one, object? other) => Equals(one, other) || (one is IEnumerable items and not string
         && other is IEnumerable others && items.Cast<object>().SequenceEqual(others.Cast<object>()));

@@ -20,6 +20,7 @@ public sealed class OrdinaryClassesTests
         ["Aggregate"] = "_uncommitted",
         ["Account"] = "_cents",
         ["Scaled"] = "_cents",
+        ["Doubled"] = "_items",
         ["WithParts"] = "WithParts.Parts",
         ["Envelope"] = "Envelope.Body",
         ["Raising"] = "Raising.Notices",
@@ -58,12 +59,13 @@ public sealed class OrdinaryClassesTests
             Assert.StartsWith("SLU2040", Assert.Throws<InvalidOperationException>(row.Write).Message, StringComparison.Ordinal);
         else if (Warned.TryGetValue(row.Name, out string? part))
             Assert.Contains(part, row.Warning, StringComparison.Ordinal);
-        else if (row.Name is not ("Snake" or "Masked" or "Doubled")) // two ignore a member, and one only seems to show its field
+        else if (row.Name is not ("Snake" or "Masked")) // they ignore a member
             Assert.Equal("whole", row.Read(row.Write()));
     });
 
     [Theory]
-    [InlineData("Plain", "Placed", "Basket", "Priced", "Renamed", "Contact", "Masked", "Keyed.WrappedId", "Stay", "Invoice")]
+    [InlineData("Plain", "Placed", "Basket", "Priced", "Contact", "Masked", "Keyed.WrappedId", "Stay", "Invoice")]
+    [InlineData("Filtered", "SoftDeleted", "TwoSets", "Coded", "Oddly", "Totalled", "Lenient")]
     public void Classes_that_lose_nothing_get_no_warning(params string[] names) =>
         Assert.All(names, static name => Assert.Empty(Find(name).Warning));
 
