@@ -78,10 +78,6 @@ public sealed class FollowerState(int id)
             LastCaughtUp = _goalAt;
         }
 
-        if (Copy is { } copy && fetch.FetchOffset >= copy.EndOffset) Copy = null;
-        else if (Copy is { } advancing && fetch.FetchOffset > Math.Max(LogEndOffset, fetch.LogStartOffset))
-            Copy = advancing with { AdvancedAt = now };
-
         LogEndOffset = fetch.FetchOffset;
         LogStartOffset = fetch.LogStartOffset;
 

@@ -34,4 +34,15 @@ public sealed partial class PartitionLeader
 
         return false;
     }
+
+    /// <summary>
+    /// A copy includes what was committed meanwhile. The tombstones among that may be overdue, and their removal would make the follower
+    /// begin again each time. The high watermark alone is not enough, because that of a new leader can be behind the removals.
+    /// </summary>
+    private void FollowCopy(FollowerState follower, in ReplicaFetch fetch, Instant now)
+    {
+        if (follower.Copy is not { } copy) return;
+        if (fetch.FetchOffset >= Math.Max(copy.EndOffset, HighWatermark)) follower.Copy = null;
+        else if (fetch.FetchOffset > Math.Max(follower.LogEndOffset, fetch.LogStartOffset)) follower.Copy = copy with { AdvancedAt = now };
+    }
 }

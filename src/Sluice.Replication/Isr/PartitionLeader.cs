@@ -127,6 +127,7 @@ public sealed partial class PartitionLeader
         FollowerState? follower = Find(fetch.ReplicaId);
         if (follower is null) return ReplicaFetchOutcome.NotAReplica;
         if (fetch.FetchOffset > LogEndOffset) return ReplicaFetchOutcome.OutOfRange;
+        FollowCopy(follower, fetch, now);
         follower.OnFetch(fetch, LogEndOffset, now);
         advanced = TryAdvanceHighWatermark(now);
         return ReplicaFetchOutcome.Accepted;

@@ -53,6 +53,34 @@ public sealed class FreshCopyTests
         Assert.Equal(postpones, _leader.PostponesRemovals(At(nowMs)));
     }
 
+    [Theory]
+    [InlineData(150, 100, true)]
+    [InlineData(150, 149, true)]
+    [InlineData(150, 150, false)]
+    [InlineData(100, 100, false)]
+    public void A_copy_is_not_finished_before_it_has_what_was_committed_meanwhile(long committed, long copied, bool postpones)
+    {
+        _leader.JudgeCopy(3, Empty);
+        Fetch(10, atMs: 0);
+        _leader.OnAppended(200, At(0));
+        _leader.OnFollowerFetch(new ReplicaFetch(2, 72, committed, 0, true), At(0), out _);
+
+        Fetch(copied, atMs: 1000);
+
+        Assert.Equal(postpones, _leader.PostponesRemovals(At(1000)));
+    }
+
+    [Fact]
+    public void A_copy_goes_on_beyond_a_high_watermark_that_is_out_of_date()
+    {
+        var leader = new PartitionLeader(1, flushBeforeAck: false, Assign(epoch: 5), new LeaderLogState(100, 100, 0), At(0));
+        leader.JudgeCopy(3, Empty);
+
+        leader.OnFollowerFetch(new ReplicaFetch(3, 73, 10, 0, true), At(0), out _);
+
+        Assert.Equal((0, CopyVerdict.GoOn), (leader.HighWatermark, leader.JudgeCopy(3, Behind)));
+    }
+
     private static Instant At(int ms) => default(Instant).PlusMs(ms);
 
     private static PartitionAssignment Assign(int epoch) => new(epoch, epoch, [1, 2, 3], [1, 2], IsRecovering: false);
