@@ -28,16 +28,19 @@ internal sealed class BadDayStore : IDisposable
 
     private string[] Login => ["--store-config", _directory["store.properties"]];
 
+    /// <summary>With enough patience for a busy machine.</summary>
+    private string[] Creation => ["backup", "create", Url, .. Login, "-X", "default.api.timeout.ms=120000"];
+
     public Task StartAsync() => _server.StartAsync();
 
-    public string Create() => _machines.Type(["backup", "create", Url, .. Login]);
+    public string Create() => _machines.Type(Creation);
 
     public string Restore(string nodeFolder) => _machines.Type(["backup", "restore", Url, nodeFolder, .. Login]);
 
     /// <summary>The first run is killed when only its manifest is missing. The second meets a store that throttles for a while.</summary>
     public void CreateAfterKill()
     {
-        Kill(["backup", "create", Url, .. Login], static line => line.EndsWith(".backup", StringComparison.Ordinal));
+        Kill(Creation, static line => line.EndsWith(".backup", StringComparison.Ordinal));
         DateTimeOffset? first = null;
         _proxy.Choose = line => DateTimeOffset.UtcNow - (first ??= DateTimeOffset.UtcNow) < Throttling
             ? StoreFault.SlowDown

@@ -72,6 +72,27 @@ internal static class OrdinaryClasses
 
     private static void AddStructsAndMarkedClassesTo(IRows rows)
     {
+        rows.Sample(() => new Keyed<OrderId>(new(Known)));
+        rows.Sample(() => new Keyed<NamedId>(new(Known)));
+        rows.Sample(() => new Keyed<WrappedId>(new(Known)));
+        rows.Sample(() => new Keyed<Point>(new(1, 2)));
+        rows.Sample(() => new Keyed<Optional>(new(5)));
+        rows.Sample(() => new Keyed<Tags>(new(["a"])));
+        rows.Sample(() => new Keyed<ObjectId>(new(1_700_000_000, 2, 3)));
+        rows.Sample(() => new List<ObjectId> { new(1_700_000_000, 2, 3) });
+        rows.Sample(() => new Keyed<Instant>(new(5)));
+        rows.Sample(() => new Keyed<LocalDate>(new(2024, 1, 2)));
+        rows.Sample(() => new Keyed<MarkedDate>(new(2024, 1)));
+        rows.Sample(() => new Keyed<Cents>(new(250)));
+        rows.Sample(() => new Stay(2024));
+        rows.Sample(() => new Invoice { Id = 1, Total = 9.5m });
+        rows.Sample(() => new Receipt().Pay(9.5m));
+        rows.Sample(() => new Refund { Id = 1, Amount = 2, Note = "n" });
+        rows.Sample(() => new Ticket { Id = 1, Seat = "a" });
+        rows.Sample(() => new Audited().By("Kim"));
+        rows.Sample(() => new Payment(1, 9.5m, [new("a")]));
+        rows.Sample(() => new Snake { OrderId = 1, Password = "p" });
+        rows.Sample(() => new Swapped("t", "n"));
     }
 
     private static void Sample<T>(this IRows rows, Func<T> create)
