@@ -112,5 +112,10 @@ internal sealed class TopicRestorer(KafkaClient client, Action<string> say)
         calls.Say($"A new topic has the name \"{topic.Name}\". Its records are copied to the end of the old one, which then replaces it.");
         if (successor.Partitions.Count > topic.Partitions)
             calls.Say("The new topic has more partitions. Records that producers still have for those will fail, unacknowledged.");
+        if (TopicRoles.Usual.HoldsSchemas(topic.Name))
+        {
+            calls.Say("If a subject has got a version in the new topic that the old one has too, the old one counts, and records with "
+                + "the new id can't be read. The registry's log names each such id. Import its schema under a free version.");
+        }
     }
 }

@@ -6,7 +6,7 @@ namespace Sluice.Metadata.Images;
 /// <summary>What a topic remembers of its last restore. It is stored in tagged fields of the topic's record. Immutable.</summary>
 internal sealed record Restoration(string FirstName, ImmutableArray<RestoredPartition> Partitions)
 {
-    /// <summary>True if it took its name from another topic, in which its producers have gone on with their sequences.</summary>
+    /// <summary>True if another topic has had its name meanwhile, in which its producers have gone on with their sequences.</summary>
     public bool HasReplaced { get; init; }
 
     /// <summary>Tells the restores of one topic apart.</summary>

@@ -100,6 +100,10 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
             : losses.Concat(all).FirstOrDefault();
     }
 
+    /// <summary>Producers may have gone on with their sequences in a topic that has had the name since, and is deleted too.</summary>
+    private bool HadSuccessor(KeptTopic topic, string name) =>
+        Kept.ById.Values.Any(other => other.Name == name && other.DeletedAtMs > topic.DeletedAtMs);
+
     private bool WasRestoredSince(DeleteTopicsRequestKeptMarker marker) =>
         View.Image.Topics.Find(marker.TopicId) is not null || Kept.Find(marker.TopicId)?.Epoch > marker.DeletionEpoch;
 
@@ -152,7 +156,7 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
 
         var restoration = new Restoration(topic.FirstName, [.. partitions.Select(static partition => partition.Describe())])
         {
-            HasReplaced = replaced is not null,
+            HasReplaced = replaced is not null || HadSuccessor(topic, name),
         };
 
         // One batch frees the name and takes it, so no client can create a third topic. The replaced one is not kept: it was copied.

@@ -48,6 +48,20 @@ public sealed class TopicReplacementTests
         Assert.Equal("abcd", string.Concat(_client.ReadCommitted("t")));
     }
 
+    /// <summary>OUT_OF_ORDER_SEQUENCE_NUMBER would end a producer of librdkafka.</summary>
+    [Fact]
+    public void A_producer_also_goes_on_if_the_new_topic_was_deleted_before_the_restore()
+    {
+        Assert.Equal(ErrorCode.None, Produce(0, 2, "x"));
+        _client.DeleteTopic("t");
+        _node.RunFor(300);
+        Assert.Equal(ErrorCode.None, _client.TryRestore(_old, "t"));
+        _node.RunFor(300);
+
+        Assert.Equal(ErrorCode.None, Produce(0, 3, "c"));
+        Assert.Equal("abc", string.Concat(_client.ReadCommitted("t")));
+    }
+
     [Fact]
     public void Consumers_wait_for_their_positions_and_get_those_of_the_old_topic()
     {
