@@ -20,6 +20,22 @@ internal sealed class ObjectScan(long start, int length, Action<ReadOnlySpan<byt
     /// <summary>Never shrinks, so an object that is replaced again and again can't keep a command waiting for ever.</summary>
     public long Progress => Volatile.Read(ref _mostPassedBytes);
 
+    /// <summary>
+    /// Reads from a body, and marks its failure as one of the connection. If that is closed within a record of TLS, the exception doesn't
+    /// say so by its type. Azure's library throws those of all its attempts together.
+    /// </summary>
+    public static async Task<int> ReadAsync(Stream body, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await body.ReadAsync(buffer, cancellationToken);
+        }
+        catch (Exception failure) when (failure is IOException or AggregateException)
+        {
+            throw new HttpIOException(HttpRequestError.ResponseEnded, CloudFaults.Summarize(failure), failure);
+        }
+    }
+
     /// <summary>Returns the number of bytes that all attempts have passed on.</summary>
     public async Task<int> AttemptAsync(IBucket bucket, string key, CloudCall call)
     {
@@ -42,7 +58,7 @@ internal sealed class ObjectScan(long start, int length, Action<ReadOnlySpan<byt
         byte[] buffer = ArrayPool<byte>.Shared.Rent(CloudStore.BufferBytes);
         while (passed < wanted)
         {
-            int read = await part.Body.ReadAsync(buffer.AsMemory(0, (int)Math.Min(wanted - passed, CloudStore.BufferBytes)), call.Token);
+            int read = await ReadAsync(part.Body, buffer.AsMemory(0, (int)Math.Min(wanted - passed, CloudStore.BufferBytes)), call.Token);
             if (read == 0 && objectBytes is null) break;
             if (read == 0) throw new HttpIOException(HttpRequestError.ResponseEnded, "The response has ended too early.");
             passed = Pass(buffer.AsSpan(0, read), call);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Pipelines;
 using Sluice.Cli.Hosting;
 using Sluice.CloudStores;
 using Sluice.Storage.Remote;
@@ -59,6 +60,19 @@ public sealed class PatientStoreTests : IDisposable
 
         Assert.Equal(Content[7..], Read(store, from: 7));
         Assert.DoesNotContain("bytes=7-", _proxy.Requests.Last().Range, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_body_that_ends_within_a_record_of_TLS_is_waited_for()
+    {
+        var connection = new Pipe();
+        await connection.Writer.CompleteAsync(new IOException("Received an unexpected EOF or 0 bytes from the transport stream."));
+        await using Stream body = connection.Reader.AsStream();
+
+        IOException failure = await Assert.ThrowsAnyAsync<IOException>(
+            () => ObjectScan.ReadAsync(body, new byte[1], TestContext.Current.CancellationToken));
+
+        Assert.True(CloudFaults.MayPass(failure, wasReached: true));
     }
 
     [Fact]

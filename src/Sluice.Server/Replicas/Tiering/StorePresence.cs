@@ -20,6 +20,7 @@ internal sealed class StorePresence(TieredStorage tiering, long intervalMs, Time
     private Instant _dueAt;
     private long _writes;
     private bool _mayHaveMark;
+    private bool _hasAnswered;
     private bool _wasNeeded;
     private bool _isLookWanted;
     private bool _isBusy;
@@ -90,7 +91,24 @@ internal sealed class StorePresence(TieredStorage tiering, long intervalMs, Time
         Dictionary<PresenceMark, PresenceContent?> found = marks.Where(mark => !IsRegistered(mark.Key, image))
             .ToDictionary(static mark => mark.Key, mark => Marks.Read(mark.Key, listedBytes: mark.Value));
         _strangers = Strangers.After(_strangers, found, began, Clock.Now(time));
-        if (_strangers.MayBeAlive) Write(own, image);
+        if (_strangers.MayBeAlive) Answer(own, image, isStored: marks.GetValueOrDefault(own) > 0);
+    }
+
+    /// <summary>
+    /// A store that has taken the mark, but never a replacement, is write-once, such as an immutable container. Nobody can answer or
+    /// destroy anything there. So the look counts, or a broker would wait for its own earlier run for ever.
+    /// </summary>
+    private void Answer(PresenceMark own, MetadataImage image, bool isStored)
+    {
+        try
+        {
+            Write(own, image);
+            _hasAnswered = true;
+        }
+        catch (IOException) when (isStored && !_hasAnswered)
+        {
+            // The next look tries again.
+        }
     }
 
     private void Write(PresenceMark own, MetadataImage image)

@@ -101,6 +101,21 @@ public sealed class SharedStoreTests : TieredCluster
         RunUntil(() => Store.Objects.Count == 0);
     }
 
+    [Fact]
+    public void A_store_that_neither_replaces_nor_deletes_objects_still_gets_the_uploads_after_a_restart()
+    {
+        Start(1, "a");
+        Store.Faults = (method, key) => method is nameof(MemoryStore.Write) or nameof(MemoryStore.Delete) && Store.Objects.ContainsKey(key)
+            ? StoreFault.Refused
+            : StoreFault.None;
+        Stop(Leader!);
+
+        StartAgain(Nodes.Members[0]);
+
+        Tier(Batches.Of("b"));
+        Assert.Equal(("ab", 2), (Read(), StoredSegments));
+    }
+
     private static IReadOnlyList<NodeFinding> FindingsOf(SteppedMember member) => member.Broker!.View.Standing.Findings;
 
     private static bool IsShared(SteppedMember member) => FindingsOf(member) is [{ Kind: StoreFindings.Shared }];
