@@ -106,6 +106,21 @@ public sealed class RemovalMarkTests : IDisposable
         Assert.Equal(expected, RemovedEnd());
     }
 
+    [Fact]
+    public void A_copy_keeps_the_mark_of_its_leader_also_after_a_crash()
+    {
+        Assert.False(_log.Log.Covers(endOffset: 3, leaderEpoch: 9));
+
+        Assert.True(_log.Log.TryInherit(new RemovalMark(3, 9)));
+        _log.Write("a=1", "b=1", "c=1", "d=1");
+        _log.Flush();
+        PartitionLog log = _log.Fixture.Recover();
+
+        using var held = log.Lock.EnterScope();
+        Assert.Equal((true, false), (log.Covers(endOffset: 3, leaderEpoch: 9), log.Covers(endOffset: 4, leaderEpoch: 9)));
+        Assert.Equal((3, 0), (log.FindRemovedEnd(2), log.FindRemovedEnd(3)));
+    }
+
     private static LeaderEpochCache Epochs()
     {
         var epochs = new LeaderEpochCache();
