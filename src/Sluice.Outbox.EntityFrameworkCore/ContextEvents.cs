@@ -58,6 +58,8 @@ internal sealed class ContextEvents(DbContext context, IOutbox outbox)
     {
         IUpdateEntry entry = context.FindEntry(entity) ?? throw new InvalidOperationException(
             $"SLU5210 The context doesn't track this {entity.GetType().Name}. Add, attach or load it before you add its event.");
+        // No save need follow, so nothing else would refuse an event about what the scope has written.
+        if (System.Transactions.Transaction.Current is not null && !context.ChangeTracker.HasChanges()) throw RefuseScope();
         FollowUnit();
         _unit.HasEvents = true;
         _lost.Redo(entry, _unit.Saves);
@@ -82,7 +84,7 @@ internal sealed class ContextEvents(DbContext context, IOutbox outbox)
         else
         {
             if (System.Transactions.Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null)
-                throw new InvalidOperationException("SLU5210 Events can't be stored in a TransactionScope. Use Database.BeginTransaction.");
+                throw RefuseScope();
             PrepareSave();
         }
         IsInSave = !HasLastBatch;
@@ -174,7 +176,9 @@ internal sealed class ContextEvents(DbContext context, IOutbox outbox)
         _events.EndWork(_unit);
         _events.Apply(Moment.ChangesWritten, _events.Find(static one => one.State == EventState.HeldBack));
         await StoreWithoutSaveAsync(cancellationToken).ConfigureAwait(false);
-        if (_unit.Attempt.EarlierFailures > 0) await _lost.CheckAsync(_unit.Events, int.MaxValue, cancellationToken).ConfigureAwait(false);
+        if (_unit.Attempt.EarlierFailures == 0) return;
+        await _lost.CheckRowsAsync(_unit, cancellationToken).ConfigureAwait(false);
+        await _lost.CheckAsync(_unit.Events, int.MaxValue, isInTransaction: true, cancellationToken).ConfigureAwait(false);
     }
 
     public void OnCommitted()
@@ -229,6 +233,9 @@ internal sealed class ContextEvents(DbContext context, IOutbox outbox)
         _events.Repeat(_lost.TakeEventsToRepeat());
         _events.Apply(Moment.OriginFailed, _events.Find(static one => one.HasOriginFailed));
     }
+
+    private static InvalidOperationException RefuseScope() =>
+        new("SLU5210 Events can't be stored in a TransactionScope. Use Database.BeginTransaction.");
 
     private void LoseUnit()
     {
@@ -342,7 +349,7 @@ internal sealed class ContextEvents(DbContext context, IOutbox outbox)
         if (owed.Length == 0) return;
         using var generated = new GeneratedValues(context.FindChanged());
         OutboxEvent[] made = Array.ConvertAll(owed, static one => one.Create());
-        await _lost.CheckAsync(owed, _unit.Saves, cancellationToken).ConfigureAwait(false);
+        await _lost.CheckAsync(owed, _unit.Saves, _unit.Transaction is not null, cancellationToken).ConfigureAwait(false);
         await outbox.AddAllAsync(Transaction!.GetDbTransaction(), made, cancellationToken).ConfigureAwait(false);
         _events.Apply(Moment.Inserted, owed);
     }

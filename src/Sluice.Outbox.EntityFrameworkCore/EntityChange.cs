@@ -10,26 +10,40 @@ internal sealed class EntityChange
 {
     // The modified properties of an update, and its concurrency tokens.
     private readonly Value[] _values = [];
+    private readonly IComplexProperty[] _collections = [];
 
     public EntityChange(IUpdateEntry entry, int savesBefore)
     {
         (Entry, State, SavesBefore) = (entry, entry.EntityState, savesBefore);
+        if (State == EntityState.Added && entry.SharedIdentityEntry is { } replaced && replaced.EntityType == entry.EntityType)
+        {
+            // A new value object in the place of an old one. The save updates the columns that differ.
+            IsUpdate = true;
+            _values =
+            [
+                .. entry.EntityType.GetFlattenedProperties().Where(entry.CanHaveOriginalValue)
+                    .Select(property => new Value(property, replaced.GetOriginalValue(property), Copy(property), IsWritten: true))
+                    .Where(static value => !value.Property.IsKey() && !value.IsAfter(value.Before)),
+            ];
+        }
         if (State != EntityState.Modified) return;
+        IsUpdate = true;
+        _collections = [.. entry.EntityType.GetComplexProperties().Where(complex => complex.IsCollection && entry.IsModified(complex))];
         _values =
         [
             .. entry.EntityType.GetFlattenedProperties()
                 .Where(property => (entry.IsModified(property) || property.IsConcurrencyToken) && entry.CanHaveOriginalValue(property))
-                .Select(property => new Value(
-                    property,
-                    entry.GetOriginalValue(property),
-                    property.GetValueComparer().Snapshot(entry.GetCurrentValue(property)),
-                    entry.IsModified(property))),
+                .Select(property => new Value(property, entry.GetOriginalValue(property), Copy(property), entry.IsModified(property))),
         ];
+
+        object? Copy(IProperty property) => property.GetValueComparer().Snapshot(entry.GetCurrentValue(property));
     }
 
     public IUpdateEntry Entry { get; }
 
     public EntityState State { get; }
+
+    public bool IsUpdate { get; }
 
     /// <summary>How many saves of the transaction came before this change.</summary>
     public int SavesBefore { get; }
@@ -46,12 +60,22 @@ internal sealed class EntityChange
     /// <summary>Makes an accepted update pending again, apart from what was reloaded or saved since. It changes only the tracker.</summary>
     public void Redo()
     {
-        if (Entry.EntityState is not (EntityState.Unchanged or EntityState.Modified)) return;
+        if (Entry.EntityState is EntityState.Added or EntityState.Detached) return;
+        bool isDeleted = Entry.EntityState == EntityState.Deleted;
         foreach (Value value in _values.Where(value => value.IsAfter(Entry.GetOriginalValue(value.Property))))
         {
             Entry.SetOriginalValue(value.Property, value.Before);
-            if (value.IsWritten) Entry.SetPropertyModified(value.Property);
+            if (value.IsWritten && !isDeleted) Entry.SetPropertyModified(value.Property);
         }
+        if (isDeleted) return;
+        foreach (IComplexProperty collection in _collections) Entry.ToEntityEntry().ComplexCollection(collection).IsModified = true;
+    }
+
+    /// <summary>Asks whether the row of an insert is missing, or that of a delete is still there.</summary>
+    public async Task<bool> IsRowAsBeforeAsync(CancellationToken cancellationToken)
+    {
+        PropertyValues? row = await Entry.ToEntityEntry().GetDatabaseValuesAsync(cancellationToken).ConfigureAwait(false);
+        return State == EntityState.Added ? row is null : row is not null;
     }
 
     /// <summary>
@@ -71,6 +95,7 @@ internal sealed class EntityChange
     private ChangeState Compare()
     {
         if (Entry.EntityState != State) return ChangeState.Gone;
+        if (State != EntityState.Modified) return ChangeState.Pending;
         Value[] written = Array.FindAll(_values, static value => value.IsWritten);
         if (Array.Exists(written, static value => !value.IsStamp)) written = Array.FindAll(written, static value => !value.IsStamp);
         int left = written.Count(value => Entry.IsModified(value.Property) && value.IsAfter(Entry.GetCurrentValue(value.Property)));

@@ -13,6 +13,9 @@ internal sealed class LostChanges(DbContext context)
     private readonly Dictionary<IUpdateEntry, Loss> _losses = [];
     private readonly List<(PendingEvent Event, Attempt Attempt)> _outsideEvents = [];
 
+    // One lost insert and one lost delete for each entity type.
+    private readonly List<(EntityChange Change, Attempt Attempt)> _rows = [];
+
     /// <summary>The entries that were made pending again since the last save.</summary>
     public HashSet<IUpdateEntry> Redone { get; } = [];
 
@@ -22,9 +25,12 @@ internal sealed class LostChanges(DbContext context)
         if (changes.Count == 0 && events.Count == 0) return;
         foreach (EntityChange change in changes) LossOf(change.Entry).Changes.Add((change, attempt));
         foreach (PendingEvent lost in events) LossOf(lost.Entry).Events.Add(lost);
-        if (attempt.Strategy is not null)
-            _outsideEvents.AddRange(events.Where(one => one.Origin.Attempt.Strategy != attempt.Strategy).Select(one => (one, attempt)));
         ForgetUntracked();
+        if (attempt.Strategy is null) return;
+        _outsideEvents.AddRange(events.Where(one => one.Origin.Attempt.Strategy != attempt.Strategy).Select(one => (one, attempt)));
+        _rows.RemoveAll(static one => !one.Attempt.IsBeingRepeated);
+        _rows.AddRange(changes.Where(static one => !one.IsUpdate && !one.Entry.EntityType.IsOwned())
+            .DistinctBy(static one => (one.Entry.EntityType, one.State)).Select(one => (one, attempt)));
     }
 
     /// <summary>Returns the events that a repeated attempt will not add again, because they were added before the strategy began.</summary>
@@ -53,7 +59,9 @@ internal sealed class LostChanges(DbContext context)
     /// Refuses an event that repeats lost work which can't be redone. Another event, such as "payment failed", may well be true.
     /// </summary>
     /// <param name="savesBefore">A repeated attempt may still redo the changes of later saves.</param>
-    public async Task CheckAsync(IEnumerable<PendingEvent> events, int savesBefore, CancellationToken cancellationToken)
+    /// <param name="isInTransaction">Lost work was in the application's transaction, so a plain save is other code.</param>
+    public async Task CheckAsync(
+        IEnumerable<PendingEvent> events, int savesBefore, bool isInTransaction, CancellationToken cancellationToken)
     {
         if (_losses.Count == 0) return;
         if (Attempt.Current.EarlierFailures == 0) savesBefore = int.MaxValue;
@@ -62,7 +70,7 @@ internal sealed class LostChanges(DbContext context)
         foreach (PendingEvent stored in events)
         {
             if (!_losses.TryGetValue(stored.Entry, out Loss? loss)) continue;
-            List<PendingEvent> alike = loss.Events.FindAll(stored.IsLike);
+            List<PendingEvent> alike = loss.Events.FindAll(lost => stored.IsLike(lost) && (isInTransaction || stored.HasValueOf(lost)));
             bool isRepetition = alike.Count > 0 || loss.Changes.Exists(static one => one.Attempt.IsBeingRepeated);
             // A repetition makes new objects for the other rows that were inserted, so only their updates count.
             IEnumerable<EntityChange> updates = alike.Select(static one => one.Changes ?? []).Where(seen.Add)
@@ -81,6 +89,22 @@ internal sealed class LostChanges(DbContext context)
         foreach (PendingEvent stored in events) _losses.Remove(stored.Entry);
     }
 
+    /// <summary>
+    /// Refuses an attempt that repeats an event, but not the inserts or deletes of the lost transaction, as when it finds its line in the
+    /// order already. A repetition makes new objects, so any row of the same type counts.
+    /// </summary>
+    public async Task CheckRowsAsync(UnitOfWork unit, CancellationToken cancellationToken)
+    {
+        PendingEvent? repeated = unit.Events.FirstOrDefault(one => _losses.GetValueOrDefault(one.Entry)?.Events.Exists(one.IsLike) == true);
+        if (repeated is null) return;
+        foreach ((EntityChange change, Attempt attempt) in _rows)
+        {
+            if (!attempt.IsBeingRepeated || unit.HasWrittenLike(change)) continue;
+            if (await change.IsRowAsBeforeAsync(cancellationToken).ConfigureAwait(false))
+                throw Refuse(change.Entry.EntityType.DisplayName(), repeated.Topic);
+        }
+    }
+
     private static InvalidOperationException Refuse(string entity, string topic) => new(
         $"SLU5214 An entity {entity} was saved in a transaction that was rolled back. The context still takes it for saved, so the event "
         + $"for \"{topic}\" would be stored without that change. Call ChangeTracker.Clear() before you repeat the work, or use a "
@@ -91,7 +115,7 @@ internal sealed class LostChanges(DbContext context)
     /// </summary>
     private void Redo(Loss loss, Predicate<EntityChange> isDue)
     {
-        if (loss.Changes.Exists(static one => one.Change.State != EntityState.Modified)) return;
+        if (loss.Changes.Exists(static one => !one.Change.IsUpdate)) return;
         for (int i = loss.Changes.Count - 1; i >= 0; i--)
         {
             (EntityChange change, Attempt attempt) = loss.Changes[i];

@@ -8,7 +8,7 @@ namespace Sluice.Outbox.EntityFrameworkCore;
 internal sealed class PendingEvent(
     object entity, IUpdateEntry entry, string topic, UnitOfWork origin, Func<(OutboxEvent Event, object? Value)> create)
 {
-    private (Type? Type, string? Text) _kind;
+    private object? _value;
 
     public object Entity => entity;
 
@@ -39,13 +39,15 @@ internal sealed class PendingEvent(
 
     public OutboxEvent Create()
     {
-        (OutboxEvent made, object? value) = create();
-        _kind = (value?.GetType(), value as string);
+        (OutboxEvent made, _value) = create();
         return made;
     }
 
     /// <summary>Compares events that were created. Their values may differ in ids and times, so only texts are compared whole.</summary>
-    public bool IsLike(PendingEvent other) => topic == other.Topic && _kind == other._kind;
+    public bool IsLike(PendingEvent other) =>
+        topic == other.Topic && _value?.GetType() == other._value?.GetType() && _value as string == other._value as string;
+
+    public bool HasValueOf(PendingEvent other) => Equals(_value, other._value);
 
     public bool IsTrackedBy(DbContext context) => context.FindEntry(entity) == entry;
 

@@ -42,6 +42,9 @@ internal sealed class UnitOfWork(SharedTransaction? transaction, Guid? transacti
 
     public bool HasWritten(IUpdateEntry entry) => _lastChanges.ContainsKey(entry);
 
+    public bool HasWrittenLike(EntityChange change) =>
+        _changes.Exists(one => one.State == change.State && one.Entry.EntityType == change.Entry.EntityType);
+
     public void NoteWritten(EntityChange[] changes)
     {
         HasWrites = true;

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Transactions;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -65,6 +66,89 @@ public sealed class TransactionEventTests : IDisposable
 
         Assert.Equal("commit", _faults.Failed);
         AssertStored(["paid"], ["paid"]);
+    }
+
+    [Fact]
+    public async Task A_replaced_value_object_and_a_complex_collection_are_written_again()
+    {
+        _faults.Fail(3, dropsConnection: false);
+        await RepeatAsync(async () =>
+        {
+            (First.Carrier, First.Parcels) = (new() { Name = "post" }, [new() { Grams = 5 }]);
+            _store.AddEvent(First, "orders", () => (_faults.ChooseKey("1"), "packed"));
+            await _store.SaveChangesAsync();
+        });
+
+        Assert.Equal("commit", _faults.Failed);
+        AssertStored(["placed"], ["packed"]);
+        Order stored = _store.Orders.AsNoTracking().Single();
+        Assert.Equal(("post", 5), (stored.Carrier.Name, stored.Parcels.Sum(parcel => parcel.Grams)));
+    }
+
+    [Fact]
+    public async Task An_attempt_that_repeats_an_event_without_its_insert_is_refused()
+    {
+        Order order = First;
+        _faults.Fail(2, dropsConnection: false);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => RepeatAsync(async () =>
+        {
+            if (order.Lines.Count == 0) order.Lines.Add(new());
+            _store.AddEvent(order, "orders", "k", "extended");
+            await _store.SaveChangesAsync();
+        }));
+
+        Assert.StartsWith("SLU5214", refusal.Message, StringComparison.Ordinal);
+        AssertStored(["placed"], []);
+    }
+
+    [Fact]
+    public async Task A_strategy_that_repeats_its_second_operation_does_not_redo_what_its_first_has_rolled_back()
+    {
+        IExecutionStrategy strategy = _store.Database.CreateExecutionStrategy();
+        Order other = _store.Add(new Order { Status = "other" }).Entity;
+        await _store.SaveChangesAsync();
+        await strategy.ExecuteAsync(async () =>
+        {
+            await using IDbContextTransaction transaction = await _store.Database.BeginTransactionAsync();
+            other.Status = "given up";
+            await _store.SaveChangesAsync();
+        });
+        _faults.Fail(1, dropsConnection: false);
+        await strategy.ExecuteAsync(async () =>
+        {
+            await using IDbContextTransaction transaction = await _store.Database.BeginTransactionAsync();
+            await PayAsync();
+            await transaction.CommitAsync();
+        });
+
+        Assert.NotNull(_faults.Failed);
+        AssertStored(["paid", "other"], ["paid"]);
+    }
+
+    [Fact]
+    public async Task After_a_rollback_a_plain_save_stores_another_event_of_the_same_class()
+    {
+        await Assert.ThrowsAsync<NotSupportedException>(() => RepeatAsync(async () =>
+        {
+            First.Status = "paid";
+            _store.AddEvent(First, "orders", "k", "paid"u8.ToArray());
+            await _store.SaveChangesAsync();
+            throw new NotSupportedException();
+        }));
+        _store.AddEvent(First, "orders", "k", "failed"u8.ToArray());
+        await _store.SaveChangesAsync();
+
+        AssertStored(["placed"], ["failed"]);
+    }
+
+    [Fact]
+    public void An_event_about_what_a_TransactionScope_has_written_is_refused()
+    {
+        Order order = First;
+        using var scope = new TransactionScope();
+        var refusal = Assert.Throws<InvalidOperationException>(() => _store.AddEvent(order, "orders", "k", "paid"));
+
+        Assert.StartsWith("SLU5210", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -310,7 +394,21 @@ public sealed class TransactionEventTests : IDisposable
 
         public Address Address { get; set; } = new();
 
+        public Carrier Carrier { get; set; } = new();
+
+        public List<Parcel> Parcels { get; set; } = [];
+
         public List<Line> Lines { get; } = [];
+    }
+
+    private sealed class Carrier
+    {
+        public string Name { get; set; } = "";
+    }
+
+    private sealed class Parcel
+    {
+        public int Grams { get; set; }
     }
 
     private sealed class Address
@@ -328,7 +426,8 @@ public sealed class TransactionEventTests : IDisposable
         public DbSet<Order> Orders => Set<Order>();
 
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-            modelBuilder.Entity<Order>().ComplexProperty(order => order.Address, _ => { })
+            modelBuilder.Entity<Order>().ComplexProperty(order => order.Address, _ => { }).OwnsOne(order => order.Carrier, _ => { })
+                .ComplexCollection(order => order.Parcels, parcels => parcels.ToJson())
                 .Property(order => order.Version).IsConcurrencyToken();
     }
 }
