@@ -56,7 +56,10 @@ internal sealed class AuditTrail
     public void Record(Auditor sender, AuditEvent change, bool isUncertain)
     {
         AuditRecord record = StoredAuditEntry.CreateRecord(change);
-        (record.NodeId, record.TimeMs, record.IsUncertain) = (_nodeId, Clock.NowMs(_seams.Scheduler.Time), isUncertain);
+
+        // An undo of offsets relies on the order of entries from different nodes, so a wrong clock must not stamp one.
+        long agreedMs = _seams.Standing.AgreedTimeMs(Clock.Now(_seams.Scheduler.Time), Clock.NowMs(_seams.Scheduler.Time));
+        (record.NodeId, record.TimeMs, record.IsUncertain) = (_nodeId, agreedMs, isUncertain);
         record.User = StoredAuditEntry.Clip(sender.Caller.Principal.ToString());
         record.Address = sender.Caller.Address.ToString();
         record.ClientId = StoredAuditEntry.Clip(sender.ClientId);
