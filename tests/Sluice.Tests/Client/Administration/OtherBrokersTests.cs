@@ -58,7 +58,7 @@ public class OtherBrokersTests
     {
         var found = new DescribeTopicPartitionsResponse
         {
-            Topics = [new() { Name = "a", ErrorCode = (short)described, Partitions = [new()] }],
+            Topics = [new() { Name = "a", ErrorCode = (short)described, Partitions = described == ErrorCode.None ? [new()] : [] }],
         };
         var brokers = new ScriptedBrokers((_, _) => found) { HighestVersion = static _ => 3 };
         Exception? thrown = await Record.ExceptionAsync(
