@@ -20,7 +20,9 @@ internal sealed record Options
 
     public bool ShowsKills { get; private init; }
 
-    public IEnumerable<string> TestProjects => Areas.Select(static area => area.TestProject).Distinct();
+    public IEnumerable<TestGroup> Tests => Areas.SelectMany(static area => area.Tests);
+
+    public IEnumerable<string> TestProjects => Tests.Select(static tests => tests.Project).Distinct();
 
     /// <summary>Returns null if an option is unknown or has a wrong value.</summary>
     public static Options? Parse(string[] args) => args switch

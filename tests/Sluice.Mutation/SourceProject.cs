@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text;
+using System.Text.RegularExpressions.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -31,18 +32,20 @@ internal sealed class SourceProject
             .. Directory.GetFiles(Path.GetDirectoryName(BuiltAssembly)!, "*.dll").Where(path => Path.GetFileName(path) != $"{name}.dll"),
             typeof(MutantSwitch).Assembly.Location,
         ];
-        _original = CSharpCompilation.Create(
+        var written = CSharpCompilation.Create(
             name,
             sources.Select(static path => CSharpSyntaxTree.ParseText(File.ReadAllText(Repository.PathOf(path)), path: path)),
             references.Select(static path => MetadataReference.CreateFromFile(path)),
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release));
+        CSharpGeneratorDriver.Create(new RegexGenerator()).RunGeneratorsAndUpdateCompilation(written, out Compilation completed, out _);
+        _original = (CSharpCompilation)completed;
     }
 
     public IEnumerable<SyntaxTree> Files => _original.SyntaxTrees;
 
     /// <summary>The tests' copy, because the packages that it needs lie only there.</summary>
     private string BuiltAssembly =>
-        Path.Combine(TestRunner.FolderOf(Area.All.First(area => area.Project == _name).TestProject), $"{_name}.dll");
+        Path.Combine(TestRunner.FolderOf(Area.All.First(area => area.Project == _name).Tests[0].Project), $"{_name}.dll");
 
     /// <summary>Compiles only the member that has the mutant.</summary>
     public bool Compiles(Mutant mutant)

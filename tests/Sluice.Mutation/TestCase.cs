@@ -5,15 +5,14 @@ using System.Reflection;
 namespace Sluice.Mutation;
 
 /// <summary>
-/// A fact, or one row of a theory, which is run by reflection. Of xUnit's features it has those that the two test projects use. A test
+/// A fact, or one row of a theory, which is run by reflection. Of xUnit's features it has those that the areas' tests use. A test
 /// that needs another one fails without a mutant, and the campaign says so.
 /// </summary>
 internal sealed record TestCase(Type Class, MethodInfo Method, object?[] Row)
 {
-    public static IEnumerable<TestCase> FindAll(Assembly assembly, string testNamespace, bool withSlow) =>
-        from type in assembly.GetExportedTypes()
-        where !type.IsAbstract && type.FullName!.StartsWith(testNamespace + ".", StringComparison.Ordinal)
+    public static IEnumerable<TestCase> FindAll(Type type, bool withSlow) =>
         from method in type.GetMethods()
+        where !type.IsAbstract
         where Attributes(method, "FactAttribute").Concat(Attributes(method, "TheoryAttribute")).Any(IsEnabled)
         where withSlow || !(IsSlow(type) || IsSlow(method))
         from row in FindRows(method)

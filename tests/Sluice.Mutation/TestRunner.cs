@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Reflection;
 using System.Runtime.Loader;
 using Sluice.TestKit;
 
@@ -22,11 +23,8 @@ internal static class TestRunner
                 ? context.LoadFromAssemblyPath(path)
                 : null;
         MutantSwitch.Reached = new bool[options.Count];
-        TestCase[] tests =
-        [
-            .. options.Areas.DistinctBy(static area => area.TestNamespace).SelectMany(area => TestCase.FindAll(
-                AssemblyLoadContext.Default.LoadFromAssemblyName(new(area.TestProject)), area.TestNamespace, options.WithSlowTests)),
-        ];
+        bool withSlow = options.WithSlowTests;
+        TestCase[] tests = [.. options.Tests.SelectMany(FindClasses).Distinct().SelectMany(type => TestCase.FindAll(type, withSlow))];
         replies.WriteLine(tests.Length);
         foreach (TestCase test in tests) replies.WriteLine(test);
         while (Console.ReadLine()?.Split(' ') is [string test, string mutant])
@@ -38,5 +36,15 @@ internal static class TestRunner
             IEnumerable<int> reached = Enumerable.Range(0, options.Count).Where(static id => MutantSwitch.Reached[id]);
             replies.WriteLine($"{failure};{(Environment.CpuUsage.TotalTime - start).Ticks};{string.Join(' ', reached)}");
         }
+    }
+
+    /// <summary>A single class is loaded alone, because the others of its project may need frameworks that this process lacks.</summary>
+    private static Type[] FindClasses(TestGroup tests)
+    {
+        Assembly assembly = AssemblyLoadContext.Default.LoadFromAssemblyName(new(tests.Project));
+        if (assembly.GetType(tests.Name) is { } single) return [single];
+        string prefix = tests.Name + ".";
+        Type[] found = [.. assembly.GetExportedTypes().Where(type => type.FullName!.StartsWith(prefix, StringComparison.Ordinal))];
+        return found.Length > 0 ? found : throw new InvalidOperationException($"{tests.Project} has no {tests.Name}. Correct Area.cs.");
     }
 }
