@@ -36,6 +36,19 @@ public sealed class CopyRuleTests
         Assert.All(Keys("old"), key => Assert.Equal(4, Place(rules, Batch(0, Java, key, sequence: 1))));
     }
 
+    [Fact]
+    public void A_key_that_was_in_several_partitions_goes_where_a_new_one_would()
+    {
+        var rules = new CopyRules(Partitions, firstPartitions: 1);
+        foreach (string key in Keys("old"))
+        {
+            rules.LearnRestored(Batch(4, Java, key));
+            rules.LearnRestored(Batch(PlaceOf(Java, key), Java, key));
+        }
+
+        Assert.All(Keys("old"), key => Assert.Equal(PlaceOf(Java, key), Place(rules, Batch(0, Java, key, sequence: 1))));
+    }
+
     [Theory]
     [InlineData(Partitions, 3, "k", 3)]
     [InlineData(1, 3, "k", 3)]

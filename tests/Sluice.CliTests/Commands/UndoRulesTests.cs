@@ -61,6 +61,21 @@ public sealed class UndoRulesTests
         Assert.Contains("0-0-0 is a group.delete", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("reset a-0 90 0, reset a-0 ? 0", false, "is unknown: a-0")]
+    [InlineData("reset a-0 - 0", true, "can't forget single partitions")]
+    public void What_cannot_be_taken_back_stays_and_is_named(string history, bool isShare, string gap)
+    {
+        OffsetEntry entry = Read(history, static _ => true)[0];
+        Dictionary<TopicPartition, long> offsets = new() { [Partition] = 0, [new("a", 1)] = 5 };
+
+        UndoPlan plan = UndoRules.Plan(entry, [], isShare, offsets, new Dictionary<TopicPartition, (long, long)>());
+
+        Assert.Empty(plan.Moves);
+        Assert.Empty(plan.Removals);
+        Assert.Contains(gap, Assert.Single(plan.Gaps), StringComparison.Ordinal);
+    }
+
     private static UndoPlan Plan(string history, long? current)
     {
         OffsetEntry[] entries = Read(history, static _ => true);
