@@ -323,7 +323,7 @@ public sealed class TransactionEventTests : IDisposable
     [Fact]
     public async Task A_context_with_its_own_services_stores_its_events_too()
     {
-        await using ServiceProvider services = new ServiceCollection().AddEntityFrameworkSqlite().BuildServiceProvider();
+        await using ServiceProvider services = Store.CreateOwnServices();
         await using var own = new Store(Configure().UseInternalServiceProvider(services).Options);
         own.AddEvent(own.Add(new Order { Status = "new" }).Entity, "orders", "k", "plain");
         await own.SaveChangesAsync();
@@ -424,6 +424,8 @@ public sealed class TransactionEventTests : IDisposable
     private sealed class Store(DbContextOptions<Store> options) : DbContext(options)
     {
         public DbSet<Order> Orders => Set<Order>();
+
+        public static ServiceProvider CreateOwnServices() => new ServiceCollection().AddEntityFrameworkSqlite().BuildServiceProvider();
 
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
             modelBuilder.Entity<Order>().ComplexProperty(order => order.Address, _ => { }).OwnsOne(order => order.Carrier, _ => { })
