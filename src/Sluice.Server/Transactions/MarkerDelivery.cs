@@ -70,15 +70,15 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
 
     private static WriteTxnMarkersRequestMarker ToRequest(
         TransactionMarker marker, IEnumerable<TopicPartition> partitions, TopicsImage topics) => new()
-    {
-        ProducerId = marker.Producer.Id,
-        ProducerEpoch = marker.Producer.Epoch,
-        TransactionResult = marker.IsCommit,
-        CoordinatorEpoch = marker.CoordinatorEpoch,
-        TransactionVersion = (sbyte)marker.Version,
-        Topics = partitions.ByTopic(
+        {
+            ProducerId = marker.Producer.Id,
+            ProducerEpoch = marker.Producer.Epoch,
+            TransactionResult = marker.IsCommit,
+            CoordinatorEpoch = marker.CoordinatorEpoch,
+            TransactionVersion = (sbyte)marker.Version,
+            Topics = partitions.ByTopic(
             (name, all) => new WriteTxnMarkersRequestTopic { Name = name, PartitionIndexes = all, TopicId = topics.Find(name)!.Id }),
-    };
+        };
 
     /// <summary>Returns true if the controller must store the marker first. The delivery goes on when it has responded.</summary>
     private bool TryKeepMarkers(MetadataImage image, Lane lane)
