@@ -77,7 +77,7 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
             CoordinatorEpoch = marker.CoordinatorEpoch,
             TransactionVersion = (sbyte)marker.Version,
             Topics = partitions.ByTopic(
-            (name, all) => new WriteTxnMarkersRequestTopic { Name = name, PartitionIndexes = all, TopicId = topics.Find(name)!.Id }),
+                (name, all) => new WriteTxnMarkersRequestTopic { Name = name, PartitionIndexes = all, TopicId = topics.Find(name)!.Id }),
         };
 
     /// <summary>Returns true if the controller must store the marker first. The delivery goes on when it has responded.</summary>

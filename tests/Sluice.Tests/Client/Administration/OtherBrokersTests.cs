@@ -53,7 +53,7 @@ public class OtherBrokersTests
 
     [Theory]
     [InlineData(ErrorCode.None, null)]
-    [InlineData(ErrorCode.UnknownTopicOrPartition, "SLU4012")]
+    [InlineData(ErrorCode.TopicAuthorizationFailed, "SLU4012")]
     public async Task Old_brokers_need_no_numbers_for_a_topic_that_is_there(ErrorCode described, string? expected)
     {
         var found = new DescribeTopicPartitionsResponse
