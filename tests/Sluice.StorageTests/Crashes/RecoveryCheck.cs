@@ -74,14 +74,24 @@ internal sealed class RecoveryCheck(LogSettings settings, LogHistory history, IR
         Append(again.Log);
     }
 
-    /// <summary>If the last batch of a producer is sent again, it must get the same offset and not be written twice.</summary>
+    /// <summary>
+    /// If the last batch of a producer is sent again, it must not be written twice. It gets the same offset, or is refused if its
+    /// transaction has ended.
+    /// </summary>
     private void ResendLast(PartitionLog log, List<LogBatch> batches)
     {
-        foreach ((LogBatch last, _) in LogModel.Of(batches).Producers.Values)
+        foreach ((LogBatch last, long transactionStart) in LogModel.Of(batches).Producers.Values)
         {
             if (!sent.TryGetValue(last.Crc, out BatchAppend original)) continue;
             BatchAppend[] one = [original with { Error = ErrorCode.None }];
+            long end = log.LogEndOffset;
             log.Append(one, 1000, AppendOrigin.Client, CrashDirectory.NowMs);
+            Assert.Equal(end, log.LogEndOffset);
+            if (last.Source.IsTransactional && transactionStart < 0)
+            {
+                Assert.Equal((ErrorCode.UnknownProducerId, false), (one[0].Error, one[0].IsDuplicate));
+                continue;
+            }
             Assert.True(one[0].IsDuplicate, $"{last} was taken again: {one[0].Error}");
             Assert.Equal(last.BaseOffset, one[0].BaseOffset);
         }
