@@ -8,7 +8,10 @@ test("a topic names its clients, and a group says who has made it rebalance", as
 
   await node.run("produce", "visited", "hello", "-X", "client.id=<b>shop</b>");
   await node.run("consume", "visited", "-g", "visitors", "-n", "1", "-X", "client.id=billing");
-  await expect(rows("Clients of visited")).toHaveText([/Producer<b>shop<\/b>User:ANONYMOUS/, /Consumerbilling/]);
+
+  // The console is a client too, as soon as it has looked at a record.
+  const applications = rows("Clients of visited").filter({ hasNotText: "sluice-console" });
+  await expect(applications).toHaveText([/Producer<b>shop<\/b>User:ANONYMOUS/, /Consumerbilling/]);
   await inspect("topic-clients");
 
   await page.goto("/group?name=visitors");
