@@ -68,5 +68,7 @@ test("a deleted topic is offered on its page, also when a client has created it 
   await button("Restore").click();
   await expect(page.getByText("Restored the topic ledger.")).toBeVisible();
   await expect(button("Restore the old topic")).toHaveCount(0);
-  expect(await node.api("GET", "topics/ledger")).toMatchObject({ topic: { records: 42 } });
+
+  // The count is that of offsets: 40 old records, 2 new ones, and the marker of the transaction that has copied those.
+  expect(await node.api("GET", "topics/ledger")).toMatchObject({ topic: { records: 43 } });
 });
