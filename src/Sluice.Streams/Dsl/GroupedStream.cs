@@ -4,7 +4,7 @@ using Sluice.Streams.Topologies;
 namespace Sluice.Streams;
 
 /// <summary>The records of a stream by key. Each aggregation has a store, whose name must stay to keep its state.</summary>
-public sealed class GroupedStream<TKey, TValue>
+public sealed partial class GroupedStream<TKey, TValue>
 {
     private readonly Flow<TKey, TValue> _flow;
 

@@ -4,7 +4,7 @@ using Sluice.Streams.Topologies;
 namespace Sluice.Streams;
 
 /// <summary>The current values of a table in groups. A change subtracts the old value from its group, and adds the new one.</summary>
-public sealed class GroupedTable<TKey, TValue>
+public sealed partial class GroupedTable<TKey, TValue>
 {
     private readonly Flow<TKey, Change<TValue>> _flow;
     private readonly ISerde<TValue> _values;

@@ -5,7 +5,7 @@ namespace Sluice.Streams;
 
 /// <summary>The current value of each key, divided among the tasks. Its functions never get a tombstone.</summary>
 /// <remarks>Functions are called again for old values, so their results must depend only on their arguments.</remarks>
-public class KTable<TKey, TValue>
+public partial class KTable<TKey, TValue>
 {
     internal KTable(Flow<TKey, TValue> flow, string name) => (Flow, Name) = (flow, name);
 

@@ -4,7 +4,7 @@ using Sluice.Streams.Topologies;
 namespace Sluice.Streams;
 
 /// <summary>Where the steps of an application begin. Serdes are those of the client, unless a step names its own.</summary>
-public sealed class StreamsBuilder
+public sealed partial class StreamsBuilder
 {
     private readonly StepGraph _graph;
     private readonly Dictionary<(string Topic, Delegate? Time, object? Keys, object? Values), object> _streams = [];

@@ -5,7 +5,7 @@ using Sluice.Streams.Topologies;
 namespace Sluice.Streams;
 
 /// <summary>The records of a stream by key and window. Each aggregation has a store, whose name must stay to keep its state.</summary>
-public sealed class WindowedStream<TKey, TValue>
+public sealed partial class WindowedStream<TKey, TValue>
 {
     private readonly Flow<TKey, TValue> _flow;
     private readonly TimeWindows _windows;

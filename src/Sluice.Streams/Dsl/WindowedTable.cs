@@ -6,7 +6,7 @@ using Sluice.Streams.Topologies;
 namespace Sluice.Streams;
 
 /// <summary>The current aggregate of each key and window. A window that expires sends no tombstone.</summary>
-public sealed class WindowedTable<TKey, TValue> : KTable<Windowed<TKey>, TValue>
+public sealed partial class WindowedTable<TKey, TValue> : KTable<Windowed<TKey>, TValue>
 {
     private readonly TimeWindows _windows;
     private readonly ISerde<TKey> _keys;
