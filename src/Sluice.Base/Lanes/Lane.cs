@@ -9,6 +9,12 @@ namespace Sluice.Base.Lanes;
 /// </summary>
 public abstract class Lane
 {
+    /// <summary>No step of a lane that serves requests should take more CPU time.</summary>
+    internal const long StepBudgetNs = 50_000_000;
+
+    private long _longestStepNs;
+    private long _longSteps;
+
     /// <summary>The name in logs, and of the thread.</summary>
     public abstract string Name { get; }
 
@@ -28,6 +34,18 @@ public abstract class Lane
     /// Where the server shows which I/O the lane waits for. It is kept here, because a look-up would slow down each write.
     /// </summary>
     internal object? IoSlot { get; set; }
+
+    /// <summary>
+    /// The CPU time of the lane so far, or −1 if the system doesn't tell. It also rises during a step. Any thread may read it, for the
+    /// price of a system call.
+    /// </summary>
+    internal virtual long CpuNs => -1;
+
+    /// <summary>The CPU time of the longest step so far. It may be up to 1 ms too high. Any thread may read it.</summary>
+    internal long LongestStepNs => Volatile.Read(ref _longestStepNs);
+
+    /// <summary>How many steps took more than <see cref="StepBudgetNs"/>. Any thread may read it.</summary>
+    internal long LongSteps => Volatile.Read(ref _longSteps);
 
     /// <summary>
     /// Posts work, from any thread. Returns false if the mailbox is full. The caller must then refuse what it was about to do.
@@ -55,6 +73,12 @@ public abstract class Lane
 
     /// <summary>Posts a delegate, from any thread. Returns false if the mailbox is full.</summary>
     public bool TryPost(Action<Lane> work) => TryPost(new Call(work));
+
+    private protected void CountStep(long cpuNs)
+    {
+        if (cpuNs > _longestStepNs) Volatile.Write(ref _longestStepNs, cpuNs);
+        if (cpuNs > StepBudgetNs) Volatile.Write(ref _longSteps, _longSteps + 1);
+    }
 
     private sealed class Call(Action<Lane> work) : ILaneWork
     {

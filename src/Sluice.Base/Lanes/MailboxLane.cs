@@ -36,7 +36,7 @@ internal abstract class MailboxLane(
     /// <summary>Mail is counted before it is added, and the count is cheaper to read than the queue.</summary>
     internal bool HasMail => Volatile.Read(ref _queued) > 0 && !_mailbox.IsEmpty;
 
-    internal virtual Instant NextDue => _wheel.NextDue;
+    internal Instant NextDue => _wheel.NextDue;
 
     /// <summary>True if the next step must follow at once (<see cref="ILaneOwner.EndOfStep"/>).</summary>
     internal bool OwnerHasWork { get; private set; }

@@ -5,10 +5,16 @@ namespace Sluice.Base.Lanes;
 /// <summary>A lane that runs when the <see cref="SteppingScheduler"/> picks it, on the scheduler's thread.</summary>
 internal sealed class SteppingLane : MailboxLane
 {
+    /// <summary>Shorter steps take no time, because timers could not tell the difference.</summary>
+    private const long ShortestTimedStepNs = 1_000_000;
+
     private readonly SteppingScheduler _scheduler;
     private readonly ISteppablePoller _poller;
     private readonly bool _hasConnections;
-    private Instant? _nextDue; // Null if it is unknown. Before each step, the scheduler asks all lanes of all nodes for it.
+    private readonly bool _isWokenByEvents;
+    private Instant _busyUntil;
+    private long _chargedNs;
+    private bool _isAwake;
     private bool _stopped;
     private bool _isStepping;
 
@@ -20,6 +26,8 @@ internal sealed class SteppingLane : MailboxLane
         _scheduler = scheduler;
         _poller = poller;
         _hasConnections = poller is not SleepPoller;
+        _isWokenByEvents = poller is SleepPoller or QueuePoller;
+        if (poller is QueuePoller queue) queue.OnMarked = Wake;
         Process = process;
         Number = number;
     }
@@ -34,26 +42,45 @@ internal sealed class SteppingLane : MailboxLane
 
     internal override bool IsStopped => _stopped;
 
-    internal override Instant NextDue => _isStepping ? base.NextDue : _nextDue ??= base.NextDue;
+    internal override long CpuNs => _chargedNs - Math.Max(0, _busyUntil.Nanoseconds - _scheduler.Now.Nanoseconds);
+
+    /// <summary>Its place in the <see cref="DueHeap"/>, or −1.</summary>
+    internal int HeapIndex { get; set; } = -1;
+
+    /// <summary>False if the lane can become runnable without being woken.</summary>
+    internal bool CanSleep => _isWokenByEvents && !_isStepping;
 
     public override void Arm(LaneTimer timer, Instant due)
     {
         base.Arm(timer, due);
-        _nextDue = null;
+        if (!_isStepping) Wake();
     }
 
     public override void Disarm(LaneTimer timer)
     {
         base.Disarm(timer);
-        _nextDue = null;
+        if (!_isStepping) Wake();
     }
 
+    /// <summary>Returns false if the lane is awake already.</summary>
+    internal bool TryWake() => !Interlocked.Exchange(ref _isAwake, true);
+
+    internal void Sleep() => Interlocked.Exchange(ref _isAwake, false);
+
+    internal Instant FindWakeTime(Instant now) => _busyUntil > now ? _busyUntil : NextDue;
+
     /// <summary>False while the lane is in the middle of a step, because a lane never runs twice at once.</summary>
-    internal bool IsRunnable(Instant now) =>
-        !_isStepping && (HasMail || OwnerHasWork || (_hasConnections && _poller.HasReady) || NextDue <= now);
+    internal bool IsRunnable(Instant now)
+    {
+        if (_isStepping || _busyUntil > now) return false;
+        return HasMail || OwnerHasWork || (_hasConnections && _poller.HasReady) || NextDue <= now;
+    }
 
     internal void Step()
     {
+        bool takesTime = _scheduler.WorkTakesTime;
+        long interruptedNs = takesTime ? StepWork.Begin() : 0;
+        long workNs = 0;
         _isStepping = true;
         try
         {
@@ -62,16 +89,31 @@ internal sealed class SteppingLane : MailboxLane
         finally
         {
             _isStepping = false;
-            _nextDue = null;
+            if (takesTime) workNs = StepWork.End(interruptedNs);
             if (_stopped) Close();
         }
+
+        Spend(workNs);
     }
 
     /// <summary>Stops the lane after the step that it may be in the middle of.</summary>
     internal void Stop()
     {
         _stopped = true;
+        Wake();
         if (!_isStepping) Close();
+    }
+
+    private void Wake() => _scheduler.Queue.Wake(this);
+
+    /// <summary>What the step has done is visible at once, but the lane does nothing else until its time has passed.</summary>
+    private void Spend(long workNs)
+    {
+        _chargedNs += workNs;
+        CountStep(workNs);
+        if (workNs < ShortestTimedStepNs) return;
+        _busyUntil = new Instant(_scheduler.Now.Nanoseconds + workNs);
+        _scheduler.OnLongStep?.Invoke(this, workNs);
     }
 
     private void Close()
@@ -80,9 +122,7 @@ internal sealed class SteppingLane : MailboxLane
         _poller.Dispose();
     }
 
-    protected override void OnMailArrived()
-    {
-    }
+    protected override void OnMailArrived() => Wake();
 
     protected override void Trace(LaneEventKind kind, long detail) => _scheduler.Trace(this, kind, detail);
 }

@@ -17,8 +17,6 @@ public sealed class SteppingScheduler : IScheduler
     private readonly ManualTimeProvider _time;
     private readonly IRandomSource _random;
     private readonly Action _interleave;
-    private readonly List<SteppingLane> _lanes = [];
-    private readonly List<SteppingLane> _runnable = [];
     private int _created;
     private int _depth;
 
@@ -27,6 +25,7 @@ public sealed class SteppingScheduler : IScheduler
     {
         (_time, _random) = (time, random);
         _interleave = MayRunOthers;
+        Queue = new RunQueue(IsHeld);
         LeafLock.ForgetHeld();
     }
 
@@ -59,6 +58,19 @@ public sealed class SteppingScheduler : IScheduler
 
     internal SteppingLane? Current { get; private set; }
 
+    /// <summary>
+    /// True if a step keeps its lane busy for the time that <see cref="StepWork"/> has charged. Other lanes run meanwhile, as if each had
+    /// a core.
+    /// </summary>
+    internal bool WorkTakesTime { get; set; }
+
+    /// <summary>Gets the lane and the nanoseconds of each step that takes time.</summary>
+    internal Action<Lane, long>? OnLongStep { get; set; }
+
+    internal RunQueue Queue { get; }
+
+    internal Instant Now => _time.Now;
+
     /// <inheritdoc/>
     public Lane Create(LaneSettings settings, ILaneOwner owner, ITransport? transport, Action<Lane, Exception> fault) =>
         Create(settings, owner, transport, fault, process: null);
@@ -73,7 +85,7 @@ public sealed class SteppingScheduler : IScheduler
         }
 
         var lane = new SteppingLane(this, process, _created++, settings, owner, steppable, fault);
-        _lanes.Add(lane);
+        Queue.Wake(lane);
         return lane;
     }
 
@@ -81,23 +93,11 @@ public sealed class SteppingScheduler : IScheduler
     public void Stop(Lane lane)
     {
         var stopping = (SteppingLane)lane;
-        if (_lanes.Remove(stopping)) stopping.Stop();
+        if (!stopping.IsStopped) stopping.Stop();
     }
 
     /// <summary>When the next timer of a lane is due, or <see cref="Instant.Never"/>.</summary>
-    public Instant NextDue
-    {
-        get
-        {
-            Instant next = Instant.Never;
-            foreach (SteppingLane lane in _lanes)
-            {
-                if (lane.NextDue < next && !IsHeld(lane)) next = lane.NextDue;
-            }
-
-            return next;
-        }
-    }
+    public Instant NextDue => Queue.FindNextDue(Now);
 
     /// <summary>Runs one step of one runnable lane. Returns false if no lane is runnable now.</summary>
     public bool Step()
@@ -108,15 +108,9 @@ public sealed class SteppingScheduler : IScheduler
 
     private bool StepOne()
     {
-        Instant now = _time.Now;
-        _runnable.Clear();
-        foreach (SteppingLane lane in _lanes)
-        {
-            if (lane.IsRunnable(now) && !IsHeld(lane)) _runnable.Add(lane);
-        }
-
-        if (_runnable.Count == 0) return false;
-        SteppingLane chosen = _runnable[_runnable.Count == 1 ? 0 : _random.NextInt(_runnable.Count)];
+        List<SteppingLane> runnable = Queue.FindRunnable(Now);
+        if (runnable.Count == 0) return false;
+        SteppingLane chosen = runnable[runnable.Count == 1 ? 0 : _random.NextInt(runnable.Count)];
         SteppingLane? interrupted = Current;
         Steps++;
         Current = chosen;

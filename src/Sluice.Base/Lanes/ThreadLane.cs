@@ -11,11 +11,16 @@ namespace Sluice.Base.Lanes;
 /// </summary>
 internal sealed class ThreadLane : MailboxLane
 {
+    private const long MeasureEveryNs = 1_000_000;
+
     private readonly TimeProvider _time;
     private readonly Thread _thread;
     private int _threadId;
     private int _sleeping;
     private volatile bool _stopped;
+    private volatile ThreadClock? _cpuClock;
+    private Instant _measuredAt;
+    private long _measuredCpuNs;
 
     internal ThreadLane(LaneSettings settings, ILaneOwner owner, IPoller poller, TimeProvider time, Action<Lane, Exception> fault)
         : base(settings, owner, poller, time, fault)
@@ -27,6 +32,8 @@ internal sealed class ThreadLane : MailboxLane
     public override bool IsCurrent => Environment.CurrentManagedThreadId == Volatile.Read(ref _threadId);
 
     internal override bool IsStopped => _stopped;
+
+    internal override long CpuNs => _cpuClock?.ReadNs() ?? -1;
 
     internal void Start() => _thread.Start();
 
@@ -56,10 +63,12 @@ internal sealed class ThreadLane : MailboxLane
     {
         Volatile.Write(ref _threadId, Environment.CurrentManagedThreadId);
         if (Settings.Yields) ProcessCalls.AskForLongSlices();
+        _cpuClock = ThreadClock.OfCurrentThread();
         var spin = new SpinGovernor(Settings.SpinNs);
         while (!_stopped)
         {
             Instant fresh = Clock.Now(_time);
+            if (fresh.Nanoseconds - _measuredAt.Nanoseconds >= MeasureEveryNs) MeasureStep(fresh);
             long timeoutNs = OwnerHasWork || HasMail || spin.IsSpinning(fresh) ? 0 : WaitNs(fresh);
             if (timeoutNs != 0)
             {
@@ -76,8 +85,20 @@ internal sealed class ThreadLane : MailboxLane
             else spin.OnWork(timeoutNs == 0 ? 0 : Math.Max(1, Now.Nanoseconds - fresh.Nanoseconds));
         }
 
+        _cpuClock = null;
         DropMail();
         Poller.Dispose();
+    }
+
+    /// <summary>
+    /// The CPU clock costs a system call, so it is read at most once a millisecond. Short steps of that millisecond count as part of the
+    /// last one.
+    /// </summary>
+    private void MeasureStep(Instant now)
+    {
+        long cpuNs = CpuNs;
+        CountStep(cpuNs - _measuredCpuNs);
+        (_measuredAt, _measuredCpuNs) = (now, cpuNs);
     }
 
     private long WaitNs(Instant now)

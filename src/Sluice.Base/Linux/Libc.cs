@@ -16,6 +16,15 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
     internal static partial int SetEnv(string name, string value, int overwrites);
 
+    [LibraryImport(Library, EntryPoint = "pthread_self")]
+    internal static partial nuint CurrentThread();
+
+    [LibraryImport(Library, EntryPoint = "pthread_getcpuclockid")]
+    internal static partial int GetCpuClockId(nuint thread, int* clock);
+
+    [LibraryImport(Library, EntryPoint = "clock_gettime")]
+    internal static partial int GetClockTime(int clock, nint* time);
+
     [LibraryImport(Library, EntryPoint = "close", SetLastError = true)]
     internal static partial int Close(int descriptor);
 

@@ -11,6 +11,9 @@ internal class QueuePoller(object gate) : IPoller
     private readonly Queue<QueueRegistration> _ready = new();
     private bool _woken;
 
+    /// <summary>Tells the stepping scheduler about a new event, because no thread waits for it there.</summary>
+    internal Action? OnMarked { get; set; }
+
     public int Poll(Span<ReadyEvent> ready, long timeoutNs)
     {
         lock (gate)
@@ -50,7 +53,8 @@ internal class QueuePoller(object gate) : IPoller
             if (registration.Pending == Readiness.None)
             {
                 _ready.Enqueue(registration);
-                Monitor.PulseAll(gate);
+                if (OnMarked is null) Monitor.PulseAll(gate);
+                else OnMarked();
             }
 
             registration.Pending |= readiness;

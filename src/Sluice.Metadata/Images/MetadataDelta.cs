@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Sluice.Base;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
@@ -101,6 +102,7 @@ public sealed class MetadataDelta
     /// </summary>
     public void Replay(IMessage record)
     {
+        StepWork.ChargeRecords(1);
         switch (record)
         {
             case TopicRecord topic: Replay(topic); break;

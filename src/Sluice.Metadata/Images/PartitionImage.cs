@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Sluice.Base;
 
 namespace Sluice.Metadata.Images;
 
@@ -10,14 +11,14 @@ public sealed record PartitionImage
 {
     public const int NoLeader = -1;
 
-    public required ImmutableArray<int> Replicas { get; init; }
+    public required ImmutableArray<int> Replicas { get => Charged(field); init; }
     public required ImmutableArray<Uuid> Directories { get; init; }
-    public required ImmutableArray<int> Isr { get; init; }
+    public required ImmutableArray<int> Isr { get => Charged(field); init; }
     public ImmutableArray<int> RemovingReplicas { get; init; } = [];
     public ImmutableArray<int> AddingReplicas { get; init; } = [];
     public ImmutableArray<int> EligibleLeaderReplicas { get; init; } = [];
     public ImmutableArray<int> LastKnownElr { get; init; } = [];
-    public required int Leader { get; init; }
+    public required int Leader { get => Charged(field); init; }
     public LeaderRecoveryState LeaderRecoveryState { get; init; }
     public required int LeaderEpoch { get; init; }
     public required int PartitionEpoch { get; init; }
@@ -51,4 +52,11 @@ public sealed record PartitionImage
 
     /// <inheritdoc/>
     public override int GetHashCode() => (((Leader * 31) + LeaderEpoch) * 31) + PartitionEpoch;
+
+    /// <summary>Every walk over partitions reads their leader, replicas or ISR. So the simulation sees all walks here.</summary>
+    private static T Charged<T>(T value)
+    {
+        StepWork.ChargePartitions(1);
+        return value;
+    }
 }

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 
@@ -19,6 +20,7 @@ public static class MetadataRecordCodec
     /// <summary>Reads one record; throws <see cref="MetadataFaultException"/> for anything this release does not know.</summary>
     public static MetadataRecord Read(ReadOnlySpan<byte> value)
     {
+        StepWork.ChargeRecords(1);
         try
         {
             var reader = new WireReader(value, MaxElements);
@@ -44,6 +46,7 @@ public static class MetadataRecordCodec
     /// <summary>Appends one record.</summary>
     public static void Write(WireWriter writer, MetadataRecord record)
     {
+        StepWork.ChargeRecords(1);
         writer.WriteUnsignedVarint(FrameVersion);
         writer.WriteUnsignedVarint((uint)TypeOf(record.Message));
         writer.WriteUnsignedVarint((uint)record.Version);

@@ -10,6 +10,7 @@ internal static class MetricCatalog
     [
         .. TopicMetrics.All,
         .. CostMetrics.All,
+        .. LaneMetrics.All,
         .. PartitionMetrics.All,
         .. RequestMetrics.All,
         .. NetworkMetrics.All,
@@ -38,6 +39,6 @@ internal static class MetricCatalog
     public static IReadOnlyList<MetricDefinition> OfController { get; } = DashboardNames.AddTo(
     [
         .. RequestMetrics.All, .. HealthMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All, .. MachineMetrics.All,
-        .. MemoryMetrics.All,
+        .. MemoryMetrics.All, .. LaneMetrics.All,
     ]);
 }

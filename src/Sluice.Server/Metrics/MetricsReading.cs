@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Lanes;
 using Sluice.Server.Groups;
 using Sluice.Server.Metrics.Clients;
 
@@ -68,6 +69,9 @@ public sealed class MetricsReading
 
     /// <summary>Null if the node is only a controller.</summary>
     internal MeasuredBroker? Broker { get; init; }
+
+    /// <summary>The metadata lane and the processor loops.</summary>
+    internal IReadOnlyList<Lane> Lanes { get; init; } = [];
 
     internal Instant At { get; init; }
 

@@ -117,6 +117,7 @@ public sealed class NodeTelemetry
         var reading = new MetricsReading(Metrics, node, Broker?.Groups.LoopCount ?? 0, onComplete)
         {
             Broker = Broker,
+            Lanes = [_metadata.Lane, .. _loops.Select(static loop => loop.Lane)],
             At = Clock.Now(_time),
         };
         _metadata.Lane.Post(lane => reading.OnRead(MetadataReading.Of(_metadata, lane)));

@@ -31,6 +31,7 @@ internal sealed class MemoryPipe(int capacity)
         bytes[..first].CopyTo(_ring.AsSpan(at));
         bytes[first..moved].CopyTo(_ring);
         Count += moved;
+        StepWork.ChargeBytes(moved);
         return moved;
     }
 
@@ -48,6 +49,7 @@ internal sealed class MemoryPipe(int capacity)
     internal int Read(Span<byte> into, int maxBytes)
     {
         int moved = Peek(into[..Math.Min(into.Length, maxBytes)]);
+        StepWork.ChargeBytes(moved);
         Count -= moved;
         Arrived -= moved;
         _start = Count == 0 ? 0 : (_start + moved) % _ring.Length;
