@@ -62,6 +62,16 @@ public partial class KTable<TKey, TValue>
         return new(new Flow<TGroup, Change<TValue>>(step, groups, new ChangeSerde<TValue>(Flow.Values)).Repartition(name), Flow.Values);
     }
 
+    /// <summary>
+    /// Reads what the table's topic has before the records that are joined with it, whatever their times are. So they meet the newest
+    /// values, instead of those of their own time.
+    /// </summary>
+    public KTable<TKey, TValue> LoadFirst()
+    {
+        Flow.Graph.LoadedFirst.UnionWith(Flow.Step.Sources);
+        return this;
+    }
+
     /// <summary>Returns every change as a record. A deletion is a tombstone.</summary>
     public KStream<TKey, TValue> ToStream() => new(Flow);
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Sluice.Streams.Topologies;
 
@@ -18,13 +19,23 @@ public sealed partial class StreamsBuilder
     /// <summary>Reads a topic as a stream.</summary>
     /// <param name="time">Finds the event time in a value. The default is the record's timestamp.</param>
     public KStream<TKey, TValue> From<TKey, TValue>(
-        string topic, Func<TValue, DateTimeOffset>? time = null, ISerde<TKey>? keySerde = null, ISerde<TValue>? valueSerde = null)
+        string topic, Func<TValue, DateTimeOffset>? time = null, ISerde<TKey>? keySerde = null, ISerde<TValue>? valueSerde = null) =>
+        Read(topic, time, time is null ? null : record => record.IsTombstone ? null : time(record.Value), keySerde, valueSerde);
+
+    /// <summary>Reads a topic as a stream whose event times depend on more than the values.</summary>
+    /// <param name="recordTime">
+    /// Finds the event time in the key, the value, the headers or the timestamp. It gets tombstones too. Null stands for the highest time
+    /// of the partition so far.
+    /// </param>
+    [OverloadResolutionPriority(-1)]
+    public KStream<TKey, TValue> From<TKey, TValue>(
+        string topic,
+        Func<StreamRecord<TKey, TValue>, DateTimeOffset?> recordTime,
+        ISerde<TKey>? keySerde = null,
+        ISerde<TValue>? valueSerde = null)
     {
-        if (_streams.GetValueOrDefault((topic, time, keySerde, valueSerde)) is KStream<TKey, TValue> known) return known;
-        var step = _graph.AddSource(topic, keySerde ?? _graph.Serdes.Get<TKey>(), valueSerde ?? _graph.Serdes.Get<TValue>(), time);
-        var stream = new KStream<TKey, TValue>(new(step, keySerde, valueSerde));
-        _streams[(topic, time, keySerde, valueSerde)] = stream;
-        return stream;
+        ArgumentNullException.ThrowIfNull(recordTime);
+        return Read(topic, recordTime, recordTime, keySerde, valueSerde);
     }
 
     /// <summary>Reads a topic as a table, of which each task has one partition. It is short for <c>From(topic).ToTable(name)</c>.</summary>
@@ -36,6 +47,15 @@ public sealed partial class StreamsBuilder
         ISerde<TKey>? keySerde = null,
         ISerde<TValue>? valueSerde = null) => From(topic, time, keySerde, valueSerde).ToTable(name ?? topic);
 
+    /// <summary>Reads a topic as a table. It is short for <c>From(topic, recordTime).ToTable(name)</c>.</summary>
+    [OverloadResolutionPriority(-1)]
+    public KTable<TKey, TValue> Table<TKey, TValue>(
+        string topic,
+        Func<StreamRecord<TKey, TValue>, DateTimeOffset?> recordTime,
+        string? name = null,
+        ISerde<TKey>? keySerde = null,
+        ISerde<TValue>? valueSerde = null) => From(topic, recordTime, keySerde, valueSerde).ToTable(name ?? topic);
+
     /// <summary>Returns a table of <c>AddTable</c>. Each instance has all of it, so a stream can join it by any key.</summary>
     public ITable<TKey, TValue> GlobalTable<TKey, TValue>(string topic)
         where TKey : notnull =>
@@ -44,4 +64,19 @@ public sealed partial class StreamsBuilder
             + $"Call AddSluice().AddTable<{typeof(TKey).Name}, {typeof(TValue).Name}>(\"{topic}\") before the host is built.");
 
     internal Topology Build() => _graph.Build();
+
+    /// <param name="time">The function as the application has given it, which tells whether it asks for the same stream again.</param>
+    private KStream<TKey, TValue> Read<TKey, TValue>(
+        string topic,
+        Delegate? time,
+        Func<StreamRecord<TKey, TValue>, DateTimeOffset?>? findTime,
+        ISerde<TKey>? keySerde,
+        ISerde<TValue>? valueSerde)
+    {
+        if (_streams.GetValueOrDefault((topic, time, keySerde, valueSerde)) is KStream<TKey, TValue> known) return known;
+        var step = _graph.AddSource(topic, keySerde ?? _graph.Serdes.Get<TKey>(), valueSerde ?? _graph.Serdes.Get<TValue>(), findTime);
+        var stream = new KStream<TKey, TValue>(new(step, keySerde, valueSerde));
+        _streams[(topic, time, keySerde, valueSerde)] = stream;
+        return stream;
+    }
 }

@@ -7,7 +7,7 @@ internal sealed class Source<TKey, TValue>(
     string topic,
     ISerde<TKey> keys,
     ISerde<TValue> values,
-    Func<TValue, DateTimeOffset>? findTime,
+    Func<StreamRecord<TKey, TValue>, DateTimeOffset?>? findTime,
     TimeProvider clock,
     Outlet<TKey, TValue> outlet) : ISource
 {
@@ -37,13 +37,19 @@ internal sealed class Source<TKey, TValue>(
             value = new(values.Deserialize(valueBytes.Span, isNull: false, new(MessageComponentType.Value, topic, record.Headers)));
         Unreadable = null;
 
-        // A tombstone has no value to take the time from. Its timestamp could be far ahead of the values, and close all windows.
         long time = record.Timestamp;
-        if (findTime is not null) time = value.Exists ? findTime(value.Value).ToUnixTimeMilliseconds() : Math.Max(0, partitionTime);
+        DateTimeOffset? found = null;
+        if (findTime is not null)
+        {
+            found = findTime(new(key.Value, value.Value, EventTime.ToDate(Math.Max(-1, time)), record.Headers, !value.Exists));
+
+            // A tombstone has no value to take the time from. Its timestamp could be far ahead of the values, and close all windows.
+            time = found?.ToUnixTimeMilliseconds() ?? Math.Max(0, partitionTime);
+        }
         if (time is < 0 or > EventTime.Max) throw BadTime(record, $"{time} ms, which is not between the years 1970 and 9999");
 
         // A broker has accepted the record's own timestamp.
-        if (value.Exists && time > record.Timestamp && time > clock.GetUtcNow().ToUnixTimeMilliseconds() + MaxAheadMs)
+        if (found is not null && time > record.Timestamp && time > clock.GetUtcNow().ToUnixTimeMilliseconds() + MaxAheadMs)
             throw BadTime(record, $"{EventTime.ToDate(time):u}, which is more than an hour in the future");
         _item = new(key, value, time, record.Headers);
         return time;

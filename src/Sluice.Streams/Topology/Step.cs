@@ -19,6 +19,12 @@ internal abstract class Step(StepGraph graph, IReadOnlySet<string> sources)
 
     public Step[] Parents { get; init; } = [];
 
+    /// <summary>The call that has declared it, for descriptions. Null for what is only a part of another step.</summary>
+    public string? Label { get; set; }
+
+    /// <summary>The topic that it writes, if any.</summary>
+    public string? Output { get; set; }
+
     /// <summary>True if its results can reach a handler that is awaited, without passing a topic.</summary>
     public bool ReachesHandler { get; private set; }
 
@@ -38,6 +44,12 @@ internal sealed class Step<TKey, TValue>(StepGraph graph, IReadOnlySet<string> s
     : Step(graph, sources)
 {
     public override void Connect(TaskContext task) => connect(task, task.OutletOf(this));
+
+    public Step<TKey, TValue> Labeled(string label)
+    {
+        Label = label;
+        return this;
+    }
 
     /// <summary>Adds a step that reads only this one.</summary>
     public Step<TNewKey, TResult> Then<TNewKey, TResult>(

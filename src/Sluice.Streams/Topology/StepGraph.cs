@@ -33,6 +33,9 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     /// <summary>The topics of tables in which a stream looks up. Of two records with equal times, theirs comes first.</summary>
     public HashSet<string> LookedUpTopics { get; } = [];
 
+    /// <summary>The topics of tables that are loaded first.</summary>
+    public HashSet<string> LoadedFirst { get; } = [];
+
     /// <summary>Throws unless the text can be a topic's name, or a part of one.</summary>
     public static void CheckName(string name)
     {
@@ -52,7 +55,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     }
 
     public Step<TKey, TValue> AddSource<TKey, TValue>(
-        string topic, ISerde<TKey> keys, ISerde<TValue> values, Func<TValue, DateTimeOffset>? findTime = null)
+        string topic, ISerde<TKey> keys, ISerde<TValue> values, Func<StreamRecord<TKey, TValue>, DateTimeOffset?>? findTime = null)
     {
         CheckName(topic);
         if (_sources.Contains(topic))
@@ -69,7 +72,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     public void AddSink<TKey, TValue>(Step<TKey, TValue> parent, string topic, ISerde<TKey> keys, ISerde<TValue> values)
     {
         CheckName(topic);
-        parent.Then<TKey, TValue>((task, _) => new Sink<TKey, TValue>(task, topic, keys, values).Write);
+        parent.Then<TKey, TValue>((task, _) => new Sink<TKey, TValue>(task, topic, keys, values).Write).Output = topic;
         _outputs.Add(topic);
     }
 
@@ -130,7 +133,10 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     {
         Step[] steps = [.. _steps.Where(step => topics.Overlaps(step.Sources))];
         IEnumerable<SourceTopic> sources = _sources.Where(topics.Contains).OrderByDescending(LookedUpTopics.Contains)
-            .Select(topic => new SourceTopic(topic, IsRepartition(topic), _keyed.Exists(set => set.Contains(topic)), _windowBytes[topic]));
+            .Select(topic => new SourceTopic(topic, IsRepartition(topic), _keyed.Exists(set => set.Contains(topic)), _windowBytes[topic])
+            {
+                IsLoadedFirst = LoadedFirst.Contains(topic),
+            });
         var part = new Subtopology([.. sources], [.. steps.SelectMany(step => step.Stores)], steps);
         if (part.Stores.Count <= TaskMarks.MaxStores) return part;
         throw new InvalidOperationException(
