@@ -9,7 +9,7 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Replicas.Background;
 
 /// <summary>
-/// One lane of the log cleaner: measures all compacted logs, compacts the one that needs it most, and begins again. If none is due, it
+/// One lane of the log cleaner: measures all compacted logs, compacts those that need it most, and begins again. If none is due, it
 /// waits for <c>log.cleaner.backoff.ms</c>. What only a log's writer may do is submitted to the partition, and this lane goes on when it
 /// is done.
 /// </summary>
@@ -76,7 +76,7 @@ internal sealed partial class CleanerLane
         if (!_isWorking) return;
         if (PauseMs() is > 0 and var pauseMs) Lane.Arm(_timer, Lane.Now.PlusMs(Math.Min(pauseMs, MaxPauseMs)));
         else if (_compaction is { } compaction) Advance(compaction);
-        else if (_partition is null && _awaited == 0) Measure();
+        else if (_partition is null && _awaited == 0) ChooseNextLog();
     }
 
     /// <summary>How long to wait until the limit for reads and writes allows more, or until it is time to look for work again.</summary>
@@ -155,7 +155,8 @@ internal sealed partial class CleanerLane
                 break;
             case CompactionStep.Done:
                 Services.Log.LogCompacted(_partition!.Name, compaction.EndOffset, compaction.FreedBytes, compaction.IoBytes);
-                Services.WriteCheckpoint();
+                _isCheckpointDue = true;
+                if (!_cleaner.IsInUse(this)) EndRound();
                 Drop();
                 Lane.Arm(_timer, Lane.Now);
                 break;
@@ -212,6 +213,7 @@ internal sealed partial class CleanerLane
 
     private void Rest()
     {
+        EndRound();
         _restingSince = Lane.Now;
         Continue();
     }

@@ -11,13 +11,13 @@ namespace Sluice.Server.Replicas.Background;
 /// </summary>
 internal sealed class DelayedDeletions(IReadOnlyList<LogDirectory> directories, ILogger log)
 {
-    private readonly List<(PendingDeletion Deletion, LogDirectory Directory, Instant Due)> _pending = [];
+    private readonly LinkedList<Waiting> _pending = [];
 
     /// <summary>Returns true if the space is needed at once.</summary>
     public bool Add(PendingDeletion deletion, Instant now)
     {
         if (DirectoryOf(deletion.Path) is not { } directory) return false;
-        _pending.Add((deletion, directory, now.PlusMs(deletion.DelayMs)));
+        _pending.AddLast(new Waiting(deletion, directory, now.PlusMs(deletion.DelayMs)));
         return directory.IsBelowReserve;
     }
 
@@ -27,11 +27,11 @@ internal sealed class DelayedDeletions(IReadOnlyList<LogDirectory> directories, 
     /// </summary>
     public bool DeleteNext(Instant now)
     {
-        int next = _pending.FindIndex(
-            pending => (pending.Due <= now || pending.Directory.IsBelowReserve) && pending.Deletion.MovedLog?.Origin is null);
-        if (next < 0) return false;
-        (PendingDeletion deletion, LogDirectory directory, _) = _pending[next];
-        _pending.RemoveAt(next);
+        LinkedListNode<Waiting>? next = _pending.First;
+        while (next is not null && !next.Value.IsDue(now)) next = next.Next;
+        if (next is null) return false;
+        (PendingDeletion deletion, LogDirectory directory, _) = next.Value;
+        _pending.Remove(next);
         if (deletion.MovedLog is { Directory.IsOffline: true }) return true;
         if (!directory.IsOffline) Delete(deletion, directory);
         return true;
@@ -59,5 +59,10 @@ internal sealed class DelayedDeletions(IReadOnlyList<LogDirectory> directories, 
             if (path.StartsWith(directory.Path + "/", StringComparison.Ordinal)) return directory;
         }
         return null;
+    }
+
+    private readonly record struct Waiting(PendingDeletion Deletion, LogDirectory Directory, Instant Due)
+    {
+        public bool IsDue(Instant now) => (Due <= now || Directory.IsBelowReserve) && Deletion.MovedLog?.Origin is null;
     }
 }
