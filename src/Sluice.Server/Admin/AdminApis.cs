@@ -27,7 +27,7 @@ internal static class AdminApis
         new AlterClientQuotasHandler(metadata),
         new CreateAclsHandler(metadata),
         new DeleteAclsHandler(metadata),
-        new DescribeUserScramCredentialsHandler(),
+        new DescribeUserScramCredentialsHandler(pool),
         new AlterUserScramCredentialsHandler(metadata),
         new CreateDelegationTokenHandler(metadata),
         new RenewDelegationTokenHandler(metadata),

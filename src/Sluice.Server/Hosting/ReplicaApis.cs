@@ -15,7 +15,7 @@ internal static class ReplicaApis
         [
             new AlterReplicaLogDirsHandler(directories, parts.Mover, pool.Requests, repairs),
             new DescribeLogDirsHandler(
-                directories, parts.Housekeeping.Spaces, repairs, parts.Sharing.Letters, () => parts.Network.Loops, parts.Traffic),
+                directories, parts.Housekeeping.Spaces, repairs, parts.Sharing.Letters, () => parts.Network.Loops, parts.Traffic, pool),
         ];
     }
 }

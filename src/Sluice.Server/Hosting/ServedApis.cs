@@ -37,17 +37,17 @@ internal static class ServedApis
             produce,
             new FetchHandler(view, sessions),
             new ListOffsetsHandler(pool),
-            new MetadataHandler(parts.TopicCreation),
+            new MetadataHandler(parts.TopicCreation, pool, new TopicListings(parts.Seams.Memory.TopicListings)),
             new ApiVersionsHandler(() => table!, () => parts.Metadata.KRaftVersion),
             new DeleteRecordsHandler(view),
             new OffsetForLeaderEpochHandler(),
-            new DescribeClientQuotasHandler(),
+            new DescribeClientQuotasHandler(pool),
             new DescribeDelegationTokenHandler(pool),
             new DescribeProducersHandler(pool, new TopicActivityReader(() => parts.Network.Loops, sessions, parts.Seams).Describe),
             new DescribeConfigsHandler(pool),
             new DescribeAclsHandler(pool),
-            new ListConfigResourcesHandler(),
-            new DescribeTopicPartitionsHandler(),
+            new ListConfigResourcesHandler(pool),
+            new DescribeTopicPartitionsHandler(pool),
         ]);
         return table;
     }

@@ -249,6 +249,8 @@ internal sealed class ClientConnection
         _deadline.Update();
     }
 
+    internal long UnsentBytes => _output.PendingBytes;
+
     /// <summary>Sends responses, up to the limit of a turn. Returns true if more could be sent at once.</summary>
     internal bool Flush()
     {

@@ -24,11 +24,15 @@ internal sealed class ProcessorLoop : ILaneOwner
     private const int KeptFrames = 64;
     private const long MemoryRetryMs = 20;
 
+    /// <summary>What a step sends of new responses, and of those that have waited. A producer doesn't wait for more than that.</summary>
+    private const int BytesPerStep = 8 * NetworkLimits.TurnBytes;
+
     private readonly ConnectionAdmission _counter;
     private readonly HashSet<ClientConnection> _connections = [];
     private readonly Stack<ResponseFrame> _frames = new();
     private readonly BufferSweep _sweep;
     private readonly List<ClientConnection> _waitingForMemory = [];
+    private readonly Queue<ClientConnection> _flushLater = [];
     private readonly MemoryTimer _memoryTimer;
 
     // Each pair of lists is swapped when a step handles the connections, because these may be added again.
@@ -36,8 +40,6 @@ internal sealed class ProcessorLoop : ILaneOwner
     private List<ClientConnection> _continuingNow = [];
     private List<ClientConnection> _flushInThisStep = [];
     private List<ClientConnection> _flushingInThisStep = [];
-    private List<ClientConnection> _flushLater = [];
-    private List<ClientConnection> _flushingNow = [];
     private Lane? _lane;
     private IScheduler? _scheduler;
     private int _connectionCount;
@@ -177,7 +179,7 @@ internal sealed class ProcessorLoop : ILaneOwner
 
     bool ILaneOwner.EndOfStep(Lane lane)
     {
-        (_flushingNow, _flushLater) = (_flushLater, _flushingNow);
+        int waitedToSend = _flushLater.Count;
         CommitAndSend();
         if (_continuing.Count > 0)
         {
@@ -185,7 +187,7 @@ internal sealed class ProcessorLoop : ILaneOwner
             CommitAndSend();
         }
 
-        FlushAll(_flushingNow);
+        FlushLongResponses(waitedToSend);
         _sweep.Run(_connections, lane.Now);
         Counters.OnWorked(StepTime.Nanoseconds - lane.Now.Nanoseconds);
         return _continuing.Count > 0 || _flushInThisStep.Count > 0 || _flushLater.Count > 0;
@@ -231,7 +233,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     {
         if (connection.IsFlushing) return;
         connection.IsFlushing = true;
-        _flushLater.Add(connection);
+        _flushLater.Enqueue(connection);
     }
 
     /// <inheritdoc cref="Network.OverBudgetTurn"/>
@@ -346,25 +348,42 @@ internal sealed class ProcessorLoop : ILaneOwner
         Dispatcher.OnEndOfStep(Lane);
         (_flushingInThisStep, _flushInThisStep) = (_flushInThisStep, _flushingInThisStep);
         if (_flushingInThisStep.Count > 0) ReadClock();
-        FlushAll(_flushingInThisStep);
+        FlushNewResponses();
     }
 
-    private void FlushAll(List<ClientConnection> connections)
+    /// <summary>Short responses are always sent. Long ones wait in line for a later step once this one has sent its share.</summary>
+    private void FlushNewResponses()
     {
-        foreach (ClientConnection connection in connections)
+        long leftBytes = BytesPerStep;
+        foreach (ClientConnection connection in _flushingInThisStep)
         {
-            connection.IsFlushing = false;
-            try
-            {
-                if (connection.Flush()) FlushLater(connection);
-            }
-            catch (Exception exception)
-            {
-                OnFailed(connection, exception);
-            }
+            if (leftBytes > 0 || connection.UnsentBytes <= BufferPool.SlabBytes) leftBytes -= Flush(connection);
+            else _flushLater.Enqueue(connection);
         }
 
-        connections.Clear();
+        _flushingInThisStep.Clear();
+    }
+
+    private void FlushLongResponses(int connections)
+    {
+        for (long leftBytes = BytesPerStep; connections > 0 && leftBytes > 0; connections--) leftBytes -= Flush(_flushLater.Dequeue());
+    }
+
+    /// <summary>Returns the bytes that the connection was offered.</summary>
+    private long Flush(ClientConnection connection)
+    {
+        long offeredBytes = Math.Min(connection.UnsentBytes, NetworkLimits.TurnBytes);
+        connection.IsFlushing = false;
+        try
+        {
+            if (connection.Flush()) FlushLater(connection);
+        }
+        catch (Exception exception)
+        {
+            OnFailed(connection, exception);
+        }
+
+        return offeredBytes;
     }
 
     /// <summary>

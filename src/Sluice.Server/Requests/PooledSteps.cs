@@ -20,11 +20,25 @@ internal sealed class PooledSteps(RequestContext context, BlockingPool pool, IEn
     /// <summary>If it is set, it gets the response on a lane of the pool, and must send it.</summary>
     public Action<IMessage>? OnDone { get; init; }
 
+    /// <summary>True if any number of such requests may wait, as long as there is memory for them.</summary>
+    public bool IsLimitedOnlyByMemory { get; init; }
+
+    /// <summary>The steps of a response that is made in one piece.</summary>
+    public static IEnumerable<IMessage?> One(Func<IMessage> create)
+    {
+        yield return create();
+    }
+
     /// <summary>Returns false if too much waits already.</summary>
     public bool TryBegin()
     {
         if (!pool.Requests.TryHold(_heldBytes)) return false;
         context.OnClosed(this);
+        if (IsLimitedOnlyByMemory)
+        {
+            pool.ContinuePatiently(this);
+            return true;
+        }
         if (pool.TryRunPatiently(this)) return true;
         pool.Requests.Release(_heldBytes);
         return false;

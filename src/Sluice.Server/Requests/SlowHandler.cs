@@ -19,13 +19,8 @@ internal abstract class SlowHandler<TRequest>(BlockingPool? pool) : RequestHandl
         int maxBytes = context.Loop.Limits.ResponseBytes;
         Access access = view.AccessOf(context);
         if (pool is null) context.Respond(Respond(view, access, request, maxBytes));
-        else if (!new PooledSteps(context, pool, OneStep(view, access, request, maxBytes)).TryBegin())
+        else if (!new PooledSteps(context, pool, PooledSteps.One(() => Respond(view, access, request, maxBytes))).TryBegin())
             context.Close(CloseReason.TooManyWaiting);
-    }
-
-    private IEnumerable<IMessage?> OneStep(BrokerView view, Access access, TRequest request, int maxBytes)
-    {
-        yield return Respond(view, access, request, maxBytes);
     }
 
     /// <summary>Creates the response. One with more than <paramref name="maxBytes"/> would not be sent.</summary>

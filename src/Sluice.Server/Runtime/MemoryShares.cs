@@ -72,6 +72,10 @@ internal sealed class MemoryShares(long heapBytes)
     public MemoryAccount PoolRequests => field ??= OpenForRequests("slow-requests", 256,
         "The connections of requests that take long are closed, and clients ask again.");
 
+    /// <summary>The encoded topics that Metadata responses share. Nothing is set aside, because small clusters need none.</summary>
+    public MemoryAccount TopicListings => field ??= Ledger.Open("topic-listings",
+        "The connections of requests for all topics are closed, and clients ask again. Look for slow clients.", 0, heapBytes / 4);
+
     /// <summary>Clients choose their ids, so they could create any number of meters.</summary>
     public MemoryAccount QuotaMeters => field ??= Open("quota-meters", 512, "New clients share one quota.", maximumBytes: 50_000_000);
 

@@ -6,13 +6,14 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
+using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Admin.Configs;
 
 /// <summary>
 /// 74 ListConfigResources (KIP-714, KIP-1142): lists what has settings or may have them. Version 0 lists only client metrics.
 /// </summary>
-internal sealed class ListConfigResourcesHandler : RequestHandler<ListConfigResourcesRequest>
+internal sealed class ListConfigResourcesHandler(BlockingPool pool) : RequestHandler<ListConfigResourcesRequest>
 {
     private static readonly sbyte[] Known =
     [
@@ -24,22 +25,23 @@ internal sealed class ListConfigResourcesHandler : RequestHandler<ListConfigReso
 
     protected override void Handle(RequestContext context, BrokerView view, ListConfigResourcesRequest request)
     {
-        var response = new ListConfigResourcesResponse();
         sbyte[] types = context.ApiVersion == 0 ? [(sbyte)ConfigResourceType.ClientMetrics]
             : request.ResourceTypes.Count == 0 ? Known : [.. request.ResourceTypes.Distinct()];
+        context.RespondBySize(pool, view.Image.Topics.Count + view.Image.Configs.Resources.Count, () => List(types, view));
+    }
+
+    private static ListConfigResourcesResponse List(sbyte[] types, BrokerView view)
+    {
+        var response = new ListConfigResourcesResponse();
         foreach (sbyte type in types)
         {
-            if (Array.IndexOf(Known, type) < 0)
-            {
-                context.Respond(new ListConfigResourcesResponse { ErrorCode = (short)ErrorCode.UnsupportedVersion });
-                return;
-            }
+            if (Array.IndexOf(Known, type) < 0) return new ListConfigResourcesResponse { ErrorCode = (short)ErrorCode.UnsupportedVersion };
             foreach (string name in NamesOf((ConfigResourceType)type, view.Image))
             {
                 response.ConfigResources.Add(new ListConfigResourcesResponseConfigResource { ResourceName = name, ResourceType = type });
             }
         }
-        context.Respond(response);
+        return response;
     }
 
     protected override ListConfigResourcesResponse Refuse(ListConfigResourcesRequest request, ErrorCode error) =>

@@ -5,11 +5,12 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
+using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Admin.Security;
 
 /// <summary>48 DescribeClientQuotas (KIP-546): lists the quotas of the entities that match every component of the filter.</summary>
-internal sealed class DescribeClientQuotasHandler : RequestHandler<DescribeClientQuotasRequest>
+internal sealed class DescribeClientQuotasHandler(BlockingPool pool) : RequestHandler<DescribeClientQuotasRequest>
 {
     private const sbyte Exact = 0;
     private const sbyte Default = 1;
@@ -26,6 +27,11 @@ internal sealed class DescribeClientQuotasHandler : RequestHandler<DescribeClien
                 new DescribeClientQuotasResponse { ErrorCode = (short)error.Code, ErrorMessage = error.Message, Entries = null });
             return;
         }
+        context.RespondBySize(pool, view.Image.ClientQuotas.Count, () => Describe(view, request));
+    }
+
+    private static DescribeClientQuotasResponse Describe(BrokerView view, DescribeClientQuotasRequest request)
+    {
         List<DescribeClientQuotasResponseEntry> entries = [];
         foreach ((QuotaEntity entity, var values) in view.Image.ClientQuotas)
         {
@@ -36,7 +42,7 @@ internal sealed class DescribeClientQuotasHandler : RequestHandler<DescribeClien
                 Values = [.. values.Select(v => new DescribeClientQuotasResponseValue { Key = v.Key, Value = v.Value })],
             });
         }
-        context.Respond(new DescribeClientQuotasResponse { Entries = entries });
+        return new DescribeClientQuotasResponse { Entries = entries };
     }
 
     protected override DescribeClientQuotasResponse Refuse(DescribeClientQuotasRequest request, ErrorCode error) =>

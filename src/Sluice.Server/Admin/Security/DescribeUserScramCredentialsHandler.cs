@@ -5,17 +5,21 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
+using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Admin.Security;
 
 /// <summary>
 /// 50 DescribeUserScramCredentials (KIP-554): lists the mechanisms and the iterations of users, but never their salts and keys.
 /// </summary>
-internal sealed class DescribeUserScramCredentialsHandler : RequestHandler<DescribeUserScramCredentialsRequest>
+internal sealed class DescribeUserScramCredentialsHandler(BlockingPool? pool) : RequestHandler<DescribeUserScramCredentialsRequest>
 {
     public override ApiKey Key => ApiKey.DescribeUserScramCredentials;
 
-    protected override void Handle(RequestContext context, BrokerView view, DescribeUserScramCredentialsRequest request)
+    protected override void Handle(RequestContext context, BrokerView view, DescribeUserScramCredentialsRequest request) =>
+        context.RespondBySize(pool, view.Image.Security.Scram.Count, () => Describe(view, request));
+
+    private static DescribeUserScramCredentialsResponse Describe(BrokerView view, DescribeUserScramCredentialsRequest request)
     {
         ILookup<string, DescribeUserScramCredentialsResponseCredentialInfo> credentials = view.Image.Security.Scram.ToLookup(
             credential => credential.Key.User,
@@ -31,7 +35,7 @@ internal sealed class DescribeUserScramCredentialsHandler : RequestHandler<Descr
         var response = new DescribeUserScramCredentialsResponse { Results = [] };
         foreach (IGrouping<string, string> user in users.GroupBy(name => name, StringComparer.Ordinal))
             response.Results.Add(Describe(user.Key, isRepeated: user.Skip(1).Any(), [.. credentials[user.Key]]));
-        context.Respond(response);
+        return response;
     }
 
     protected override DescribeUserScramCredentialsResponse Refuse(DescribeUserScramCredentialsRequest request, ErrorCode error) =>

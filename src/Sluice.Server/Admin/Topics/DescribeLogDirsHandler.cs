@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Metadata.Features;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
@@ -18,12 +19,18 @@ namespace Sluice.Server.Admin.Topics;
 /// <summary>35 DescribeLogDirs (KIP-113, KIP-827): lists the log directories of this node with the sizes of their partitions.</summary>
 internal sealed class DescribeLogDirsHandler(
     IReadOnlyList<LogDirectory> directories, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces, RepairRequests repairs,
-    LetterBoard letters, Func<IEnumerable<ProcessorLoop>> loops, TrafficMeter traffic)
+    LetterBoard letters, Func<IEnumerable<ProcessorLoop>> loops, TrafficMeter traffic, BlockingPool pool)
     : RequestHandler<DescribeLogDirsRequest>
 {
     public override ApiKey Key => ApiKey.DescribeLogDirs;
 
     protected override void Handle(RequestContext context, BrokerView view, DescribeLogDirsRequest request)
+    {
+        (Instant now, long nowMs) = (context.Loop.Lane.Now, context.Loop.Lane.NowMs);
+        context.RespondBySize(pool, view.Image.Topics.PartitionCount, () => CreateResponse(view, request, now, nowMs));
+    }
+
+    private DescribeLogDirsResponse CreateResponse(BrokerView view, DescribeLogDirsRequest request, Instant now, long nowMs)
     {
         // Null stands for all topics. A request may name a topic more than once.
         NamedPartitions? wanted = request.Topics is null ? null : new();
@@ -38,9 +45,9 @@ internal sealed class DescribeLogDirsHandler(
         if (request.IncludeTraffic) traffic.Describe(response, view);
         if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (repairs.Describe(view), NodeVersion.Text);
         if (request.IncludeStorage) letters.Describe(response);
-        if (request.IncludeStorage) RefusedClients.Describe(loops(), context.Loop.Lane.Now, context.Loop.Lane.NowMs, response);
-        if (request.IncludeStorage) response.Usage = UsageReport.Describe(loops(), view, context.Loop.Lane.Now);
-        context.Respond(response);
+        if (request.IncludeStorage) RefusedClients.Describe(loops(), now, nowMs, response);
+        if (request.IncludeStorage) response.Usage = UsageReport.Describe(loops(), view, now);
+        return response;
     }
 
     protected override DescribeLogDirsResponse Refuse(DescribeLogDirsRequest request, ErrorCode error) =>

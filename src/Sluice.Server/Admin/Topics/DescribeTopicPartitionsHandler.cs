@@ -7,6 +7,7 @@ using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
+using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Admin.Topics;
 
@@ -14,16 +15,25 @@ namespace Sluice.Server.Admin.Topics;
 /// 75 DescribeTopicPartitions (KIP-966): describes topics in the order of their names, a limited number of partitions at a time. The
 /// cursor of a response says where the next request goes on.
 /// </summary>
-internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTopicPartitionsRequest>
+internal sealed class DescribeTopicPartitionsHandler(BlockingPool pool) : RequestHandler<DescribeTopicPartitionsRequest>
 {
     public override ApiKey Key => ApiKey.DescribeTopicPartitions;
 
     protected override void Handle(RequestContext context, BrokerView view, DescribeTopicPartitionsRequest request)
     {
-        var response = new DescribeTopicPartitionsResponse();
-        if (IsCursorValid(request)) AddTopics(context, view, request, response);
-        else response.Topics.AddRange(request.Topics.Select(topic => Refuse(topic.Name)));
-        context.Respond(response);
+        if (!IsCursorValid(request))
+        {
+            context.Respond(new DescribeTopicPartitionsResponse { Topics = [.. request.Topics.Select(topic => Refuse(topic.Name))] });
+            return;
+        }
+        string listener = context.Listener.Name;
+        Access access = request.Topics.Count == 0 ? view.AccessOf(context).Quietly : view.AccessOf(context);
+        context.RespondBySize(pool, request.Topics.Count + view.Image.Topics.PartitionCount, () =>
+        {
+            var response = new DescribeTopicPartitionsResponse();
+            AddTopics(listener, view, access, request, response);
+            return response;
+        });
     }
 
     /// <summary>The cursor must point into the requested topics; a request without topics asks for all of them.</summary>
@@ -32,14 +42,15 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
             || (cursor.PartitionIndex >= 0 && request.Topics.Exists(topic => topic.Name == cursor.TopicName));
 
     private static void AddTopics(
-        RequestContext context, BrokerView view, DescribeTopicPartitionsRequest request, DescribeTopicPartitionsResponse response)
+        string listener, BrokerView view, Access access, DescribeTopicPartitionsRequest request, DescribeTopicPartitionsResponse response)
     {
         TopicsImage topics = view.Image.Topics;
         int left = Math.Clamp(request.ResponsePartitionLimit, 1, view.Settings.Fetch.DescribePartitionsLimit);
         string from = request.Cursor?.TopicName ?? "";
-        IEnumerable<string> names = request.Topics.Count == 0 ? topics.ByName.Keys : request.Topics.Select(t => t.Name).Distinct();
-        Access access = request.Topics.Count == 0 ? view.AccessOf(context).Quietly : view.AccessOf(context);
-        foreach (string name in names.Where(n => string.CompareOrdinal(n, from) >= 0).Order(StringComparer.Ordinal))
+        IEnumerable<string> names = request.Topics.Count == 0
+            ? topics.ByName.Keys
+            : request.Topics.Select(t => t.Name).Distinct().Order(StringComparer.Ordinal);
+        foreach (string name in names.SkipWhile(n => string.CompareOrdinal(n, from) < 0))
         {
             if (!access.AllowsTopic(name)) // first, so that no cursor names such a topic
             {
@@ -58,7 +69,7 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
             }
             int first = name == from ? Math.Max(0, request.Cursor?.PartitionIndex ?? 0) : 0;
             int end = (int)Math.Min(topic.Partitions.Length, (long)first + left);
-            response.Topics.Add(Describe(context, access, view.Image, topic, first, end));
+            response.Topics.Add(Describe(listener, access, view.Image, topic, first, end));
             left -= Math.Max(0, end - first);
             if (end >= topic.Partitions.Length) continue;
             response.NextCursor = new DescribeTopicPartitionsResponseNextCursor { TopicName = name, PartitionIndex = end };
@@ -78,7 +89,7 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
     };
 
     private static DescribeTopicPartitionsResponseTopic Describe(
-        RequestContext context, Access access, MetadataImage image, TopicImage topic, int first, int end)
+        string listener, Access access, MetadataImage image, TopicImage topic, int first, int end)
     {
         var described = new DescribeTopicPartitionsResponseTopic
         {
@@ -90,7 +101,7 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
         for (int i = first; i < end; i++)
         {
             PartitionImage state = topic.Partitions[i];
-            var reach = new ReachableReplicas(image, state, context.Listener.Name);
+            var reach = new ReachableReplicas(image, state, listener);
             ErrorCode error = reach.LeaderError(knowsListenerNotFound: true);
             described.Partitions.Add(new DescribeTopicPartitionsResponsePartition
             {

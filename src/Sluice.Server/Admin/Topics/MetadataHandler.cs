@@ -7,6 +7,7 @@ using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
+using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Admin.Topics;
 
@@ -14,7 +15,8 @@ namespace Sluice.Server.Admin.Topics;
 /// 3 Metadata (KIP-4, KIP-516): lists the brokers that clients of this listener can reach, and describes topics. A topic that doesn't exist
 /// may be created, but the response doesn't wait for that: the client asks again.
 /// </summary>
-internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandler<MetadataRequest>
+internal sealed class MetadataHandler(AutoTopicCreation creation, BlockingPool pool, TopicListings listings)
+    : RequestHandler<MetadataRequest>
 {
     private const short FirstVersionByTopicId = 12;
     private const short FirstVersionWithTopicIds = 10;
@@ -38,17 +40,54 @@ internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandl
             context.Respond(Refuse(request));
             return;
         }
-        string listener = context.Listener.Name;
-        var response = new MetadataResponse { ClusterId = view.ClusterId, ControllerId = AnyLiveBroker(view, listener) };
-        foreach (BrokerImage broker in view.Image.Cluster.Brokers.Values)
+        var format = new MetadataFormat(context.Listener.Name, context.ApiVersion);
+        Access access = view.AccessOf(context);
+        bool asksForAll = AsksForAll(request, format.Version);
+        long entries = asksForAll ? view.Image.Topics.PartitionCount : CountEntries(request.Topics!, view.Image.Topics);
+        bool canShareTopics = asksForAll && !request.IncludeTopicAuthorizedOperations;
+        if (canShareTopics && entries > ResponsesBySize.MaxEntriesOnLoop)
+        {
+            pool.ContinuePatiently(new AllTopicsResponse(
+                context, view.Image, access, pool, listings, cluster => DescribeCluster(format, view, cluster, access, request)));
+            return;
+        }
+        context.RespondBySize(pool, entries, () => CreateResponse(format, view, access, request));
+    }
+
+    private static bool AsksForAll(MetadataRequest request, short version) =>
+        request.Topics is null || (version == 0 && request.Topics.Count == 0);
+
+    /// <summary>Counts the named topics and their partitions, but only as far as it matters.</summary>
+    private static long CountEntries(List<MetadataRequestTopic> named, TopicsImage topics)
+    {
+        long entries = named.Count;
+        for (int i = 0; i < named.Count && entries <= ResponsesBySize.MaxEntriesOnLoop; i++)
+        {
+            TopicImage? topic = named[i].TopicId.IsZero ? topics.Find(named[i].Name!) : topics.Find(named[i].TopicId);
+            entries += topic?.Partitions.Length ?? 0;
+        }
+        return entries;
+    }
+
+    private static MetadataResponse DescribeCluster(
+        MetadataFormat format, BrokerView view, ClusterImage cluster, Access access, MetadataRequest request)
+    {
+        string listener = format.Listener;
+        var response = new MetadataResponse { ClusterId = view.ClusterId, ControllerId = AnyLiveBroker(cluster, view.NodeId, listener) };
+        foreach (BrokerImage broker in cluster.Brokers.Values)
         {
             if (broker.Fenced || broker.Endpoint(listener) is not { } endpoint) continue;
             response.Brokers.Add(
                 new MetadataResponseBroker { NodeId = broker.Id, Host = endpoint.Host, Port = endpoint.Port, Rack = broker.Rack });
         }
-        Access access = view.AccessOf(context);
-        AddTopics(context, view, access, request, response);
         if (request.IncludeClusterAuthorizedOperations) response.ClusterAuthorizedOperations = access.OperationsOnCluster();
+        return response;
+    }
+
+    private MetadataResponse CreateResponse(MetadataFormat format, BrokerView view, Access access, MetadataRequest request)
+    {
+        MetadataResponse response = DescribeCluster(format, view, view.Image.Cluster, access, request);
+        AddTopics(format, view, access, request, response);
         if (request.IncludeTopicAuthorizedOperations)
         {
             foreach (MetadataResponseTopic topic in response.Topics)
@@ -57,28 +96,28 @@ internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandl
                     topic.TopicAuthorizedOperations = access.OperationsOn(AclResourceType.Topic, topic.Name);
             }
         }
-        context.Respond(response);
+        return response;
     }
 
-    private void AddTopics(RequestContext context, BrokerView view, Access access, MetadataRequest request, MetadataResponse response)
+    private void AddTopics(MetadataFormat format, BrokerView view, Access access, MetadataRequest request, MetadataResponse response)
     {
         TopicsImage topics = view.Image.Topics;
-        if (request.Topics is null || (context.ApiVersion == 0 && request.Topics.Count == 0))
+        if (AsksForAll(request, format.Version))
         {
             foreach (TopicImage topic in topics.ByName.Values)
             {
-                if (access.Quietly.AllowsTopic(topic.Name)) response.Topics.Add(Describe(context, view.Image, topic));
+                if (access.Quietly.AllowsTopic(topic.Name)) response.Topics.Add(format.Describe(view.Image, topic));
             }
             return;
         }
 
         // As in Kafka, a request with ids is a request by id: its names don't count.
-        if (request.Topics.Exists(topic => !topic.TopicId.IsZero))
+        if (request.Topics!.Exists(topic => !topic.TopicId.IsZero))
         {
             foreach (Uuid id in request.Topics.Select(topic => topic.TopicId).Where(id => !id.IsZero).Distinct())
             {
                 response.Topics.Add(topics.Find(id) is not { } topic ? Refuse(id, ErrorCode.UnknownTopicId)
-                    : access.AllowsTopic(topic.Name) ? Describe(context, view.Image, topic)
+                    : access.AllowsTopic(topic.Name) ? format.Describe(view.Image, topic)
                     : Refuse(id, ErrorCode.TopicAuthorizationFailed));
             }
             return;
@@ -88,8 +127,8 @@ internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandl
         foreach (string name in request.Topics.Select(topic => topic.Name!).Distinct())
         {
             response.Topics.Add(!access.AllowsTopic(name) ? new() { ErrorCode = (short)ErrorCode.TopicAuthorizationFailed, Name = name }
-                : topics.Find(name) is { } topic ? Describe(context, view.Image, topic)
-                : CreateMissing(access, name, context.ApiVersion, ref canCreate));
+                : topics.Find(name) is { } topic ? format.Describe(view.Image, topic)
+                : CreateMissing(access, name, format.Version, ref canCreate));
         }
     }
 
@@ -114,45 +153,14 @@ internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandl
 
     private static MetadataResponseTopic Refuse(Uuid id, ErrorCode error) => new() { ErrorCode = (short)error, Name = null, TopicId = id };
 
-    private static MetadataResponseTopic Describe(RequestContext context, MetadataImage image, TopicImage topic)
-    {
-        var described = new MetadataResponseTopic
-        {
-            Name = topic.Name,
-            TopicId = topic.Id,
-            IsInternal = TopicNames.IsInternal(topic.Name),
-            Partitions = new List<MetadataResponsePartition>(topic.Partitions.Length),
-        };
-        for (int i = 0; i < topic.Partitions.Length; i++)
-            described.Partitions.Add(Describe(context, image, topic.Partitions[i], i));
-        return described;
-    }
-
-    private static MetadataResponsePartition Describe(RequestContext context, MetadataImage image, PartitionImage state, int index)
-    {
-        var reach = new ReachableReplicas(image, state, context.Listener.Name);
-        ErrorCode error = reach.LeaderError(context.ApiVersion >= 6);
-        if (error == ErrorCode.None && context.ApiVersion == 0 && reach.HasOffline) error = ErrorCode.ReplicaNotAvailable;
-        return new MetadataResponsePartition
-        {
-            ErrorCode = (short)error,
-            PartitionIndex = index,
-            LeaderId = reach.LeaderError(true) == ErrorCode.None ? state.Leader : -1,
-            LeaderEpoch = state.LeaderEpoch,
-            ReplicaNodes = [.. state.Replicas],
-            IsrNodes = [.. state.Isr],
-            OfflineReplicas = reach.Offline(),
-        };
-    }
-
     /// <summary>
     /// The id that clients see as the controller's. As in Kafka it is that of any live broker, because brokers forward requests to the
     /// controller.
     /// </summary>
-    private static int AnyLiveBroker(BrokerView view, string listener)
+    private static int AnyLiveBroker(ClusterImage cluster, int nodeId, string listener)
     {
-        if (view.Image.Cluster.IsAlive(view.NodeId)) return view.NodeId;
-        foreach (BrokerImage broker in view.Image.Cluster.Brokers.Values)
+        if (cluster.IsAlive(nodeId)) return nodeId;
+        foreach (BrokerImage broker in cluster.Brokers.Values)
         {
             if (!broker.Fenced && broker.Endpoint(listener) is not null) return broker.Id;
         }
