@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Sluice.Streams.Operators;
 using Sluice.Streams.Topologies;
 
@@ -26,6 +27,7 @@ public sealed partial class GroupedTable<TKey, TValue>
         Func<TResult, TValue, TResult?> subtract,
         ISerde<TResult>? serde = null) => Add(name, Fold.Aggregate(serde ?? _flow.Graph.Serdes.Get<TResult>(), seed, add), subtract);
 
-    private KTable<TKey, TResult> Add<TResult>(string name, Fold<TValue, TResult> fold, Func<TResult, TValue, TResult?> subtract) =>
-        TableSteps.Aggregate(_flow, name, Fold.OfChanges(fold, subtract));
+    private KTable<TKey, TResult> Add<TResult>(
+        string name, Fold<TValue, TResult> fold, Func<TResult, TValue, TResult?> subtract, [CallerMemberName] string label = "") =>
+        TableSteps.Aggregate(_flow, name, Fold.OfChanges(fold, subtract), label);
 }

@@ -33,7 +33,7 @@ public partial class KStream<TKey, TValue>
     /// <summary>Pairs each record with a value of a <see cref="StreamsBuilder.GlobalTable"/>, and leaves it out if there is none.</summary>
     public KStream<TKey, Joined<TValue, TRight>> Join<TTableKey, TRight>(
         IReadOnlyDictionary<TTableKey, TRight> table, Func<TKey, TValue, TTableKey?> key)
-        where TTableKey : notnull => new(JoinSteps.GlobalLookup(Flow, table, key, JoinKind.Inner));
+        where TTableKey : notnull => Labeled(JoinSteps.GlobalLookup(Flow, table, key, JoinKind.Inner));
 
     /// <summary>Pairs each record with a value of a <see cref="StreamsBuilder.GlobalTable"/>, and leaves it out if there is none.</summary>
     public KStream<TKey, Joined<TValue, TRight>> Join<TTableKey, TRight>(
@@ -43,7 +43,7 @@ public partial class KStream<TKey, TValue>
     /// <summary>Pairs each record with a value of a <see cref="StreamsBuilder.GlobalTable"/>, or with nothing.</summary>
     public KStream<TKey, Joined<TValue, TRight?>> LeftJoin<TTableKey, TRight>(
         IReadOnlyDictionary<TTableKey, TRight> table, Func<TKey, TValue, TTableKey?> key)
-        where TTableKey : notnull => new(JoinSteps.GlobalLookup(Flow, table, key, JoinKind.Left)!);
+        where TTableKey : notnull => Labeled(JoinSteps.GlobalLookup(Flow, table, key, JoinKind.Left))!;
 
     /// <summary>Pairs each record with a value of a <see cref="StreamsBuilder.GlobalTable"/>, or with nothing.</summary>
     public KStream<TKey, Joined<TValue, TRight?>> LeftJoin<TTableKey, TRight>(

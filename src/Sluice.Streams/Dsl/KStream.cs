@@ -37,7 +37,7 @@ public partial class KStream<TKey, TValue>
     public KStream<TKey, TResult> Select<TResult>(Func<TKey, TValue, TResult> selector)
     {
         ArgumentNullException.ThrowIfNull(selector);
-        return new(Flow.Then<TResult>((_, outlet) => (in item) =>
+        return Labeled(Flow.Then<TResult>((_, outlet) => (in item) =>
             outlet.Send(item.With<TResult>(item.Value.CanBePassed ? new(selector(item.Key.Value, item.Value.Value)) : default))));
     }
 
@@ -49,7 +49,7 @@ public partial class KStream<TKey, TValue>
     public KStream<TKey, TResult> SelectMany<TResult>(Func<TKey, TValue, IEnumerable<TResult>> selector)
     {
         ArgumentNullException.ThrowIfNull(selector);
-        return new(Flow.Then<TResult>((task, outlet) => (in item) =>
+        return Labeled(Flow.Then<TResult>((task, outlet) => (in item) =>
         {
             if (!task.Admit(nameof(SelectMany), item.Time, hasKey: true, item.Value.CanBePassed)) return;
             foreach (TResult result in selector(item.Key.Value, item.Value.Value)) outlet.Send(item.With<TResult>(new(result)));
@@ -64,7 +64,7 @@ public partial class KStream<TKey, TValue>
     public KStream<TNewKey, TValue> SelectKey<TNewKey>(Func<TKey, TValue, TNewKey?> selector)
     {
         ArgumentNullException.ThrowIfNull(selector);
-        return Map<TNewKey, TValue>((key, value) => (selector(key, value), value)).WithSerdes(valueSerde: Flow.ValueSerde);
+        return Labeled(Map<TNewKey, TValue>((key, value) => (selector(key, value), value)).WithSerdes(valueSerde: Flow.ValueSerde).Flow);
     }
 
     /// <summary>Gives each record a new key and a new value. The next step with state repartitions the stream.</summary>
@@ -77,14 +77,14 @@ public partial class KStream<TKey, TValue>
             (TNewKey? key, TResult value) = selector(item.Key.Value, item.Value.Value);
             outlet.Send(new(new(key), new(value), item.Time, item.Headers));
         });
-        return new(new(step, KeySerde: null, ValueSerde: null, IsRekeyed: true));
+        return new(new(step.Labeled(nameof(Map)), KeySerde: null, ValueSerde: null, IsRekeyed: true));
     }
 
     /// <summary>Gives each record a new value, for which the function sees its time and headers too, and every tombstone.</summary>
     public KStream<TKey, TResult> SelectRecord<TResult>(Func<StreamRecord<TKey, TValue>, TResult> selector)
     {
         ArgumentNullException.ThrowIfNull(selector);
-        return new(Flow.Then<TResult>((_, outlet) => (in item) => outlet.Send(item.With<TResult>(new(selector(Show(item)))))));
+        return Labeled(Flow.Then<TResult>((_, outlet) => (in item) => outlet.Send(item.With<TResult>(new(selector(Show(item)))))));
     }
 
     /// <summary>Gives each record new headers, such as <c>new Headers(record.Headers).Add("source", "shop")</c>.</summary>
@@ -93,6 +93,24 @@ public partial class KStream<TKey, TValue>
         ArgumentNullException.ThrowIfNull(selector);
         return Continue(Flow.Step.Then<TKey, TValue>((_, outlet) => (in item) =>
             outlet.Send(new(item.Key, item.Value, item.Time, selector(Show(item)) ?? Headers.Empty))));
+    }
+
+    /// <summary>Shows each record to a function, for example to log it, and passes it on. A failure can repeat the call.</summary>
+    public KStream<TKey, TValue> Peek(Action<TValue> action)
+    {
+        Functions.RequireSynchronous(action);
+        return Peek((_, value) => action(value));
+    }
+
+    /// <summary>Shows each record to a function, for example to log it, and passes it on. A failure can repeat the call.</summary>
+    public KStream<TKey, TValue> Peek(Action<TKey, TValue> action)
+    {
+        Functions.RequireSynchronous(action);
+        return Continue(Flow.Step.Then<TKey, TValue>((_, outlet) => (in item) =>
+        {
+            if (item.Value.CanBePassed) action(item.Key.Value, item.Value.Value);
+            outlet.Send(item);
+        }));
     }
 
     /// <summary>Returns a stream for each condition, and a last one for the rest. A record goes to the first that it meets.</summary>
@@ -115,7 +133,7 @@ public partial class KStream<TKey, TValue>
                 outlets[index].Send(item);
             };
         });
-        return Array.ConvertAll(branches, Continue);
+        return Array.ConvertAll(branches, branch => Continue(branch));
     }
 
     /// <summary>Returns the records of both streams.</summary>
@@ -127,7 +145,7 @@ public partial class KStream<TKey, TValue>
         {
             task.OutletOf(Flow.Step).Read(outlet.Send);
             task.OutletOf(second.Step).Read(outlet.Send);
-        });
+        }).Labeled(nameof(Merge));
         return new(new(step, Flow.KeySerde ?? second.KeySerde, Flow.ValueSerde ?? second.ValueSerde, Flow.IsRekeyed || second.IsRekeyed));
     }
 
@@ -159,7 +177,7 @@ public partial class KStream<TKey, TValue>
             if (!task.Admit(name, item.Time, hasKey: true, item.Value.CanBePassed)) return;
             var group = new Maybe<TGroup>(key(item.Key.Value, item.Value.Value));
             if (task.Admit(name, item.Time, group.Exists, hasValue: true)) outlet.Send(new(group, item.Value, item.Time, item.Headers));
-        });
+        }).Labeled(nameof(GroupBy));
         return new(new Flow<TGroup, TValue>(step, keySerde, Flow.ValueSerde).Repartition(name));
     }
 
@@ -198,7 +216,14 @@ public partial class KStream<TKey, TValue>
     private static StreamRecord<TKey, TValue> Show(in Item<TKey, TValue> item) =>
         new(item.Key.Value, item.Value.Value, EventTime.ToDate(item.Time), item.Headers, !item.Value.Exists);
 
-    private KStream<TKey, TValue> Continue(Step<TKey, TValue> step) => new(Flow with { Step = step });
+    private static KStream<TNewKey, TResult> Labeled<TNewKey, TResult>(Flow<TNewKey, TResult> flow, [CallerMemberName] string label = "")
+    {
+        flow.Step.Label = label;
+        return new(flow);
+    }
+
+    private KStream<TKey, TValue> Continue(Step<TKey, TValue> step, [CallerMemberName] string label = "") =>
+        Labeled(Flow with { Step = step }, label);
 
     private void AddAction(Func<TaskContext, Action<TKey, TValue>> create) => Flow.Step.Then<TKey, TValue>((task, _) =>
     {
@@ -207,7 +232,7 @@ public partial class KStream<TKey, TValue>
         {
             if (task.Admit(nameof(ForEach), item.Time, hasKey: true, item.Value.CanBePassed)) action(item.Key.Value, item.Value.Value);
         };
-    });
+    }).Labeled(nameof(ForEach));
 
     private void AddAwaitedAction(Func<TKey, TValue, CancellationToken, ValueTask> action)
     {

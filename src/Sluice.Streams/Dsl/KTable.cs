@@ -22,7 +22,7 @@ public partial class KTable<TKey, TValue>
     {
         ArgumentNullException.ThrowIfNull(predicate);
         var step = TableSteps.View(Flow.Step, (key, value) => predicate(key, value) ? new Maybe<TValue>(value) : default, isFilter: true);
-        return new(Flow with { Step = step }, Name);
+        return new(Flow with { Step = step.Labeled(nameof(Where)) }, Name);
     }
 
     /// <summary>Gives each key a new value. Null deletes the key.</summary>
@@ -34,7 +34,7 @@ public partial class KTable<TKey, TValue>
     {
         ArgumentNullException.ThrowIfNull(selector);
         var step = TableSteps.View(Flow.Step, (key, value) => new Maybe<TResult>(selector(key, value)), isFilter: false);
-        return new(new(step, Flow.KeySerde, serde), Name);
+        return new(new(step.Labeled(nameof(Select)), Flow.KeySerde, serde), Name);
     }
 
     /// <summary>Has the keys that are in both tables. A change of either updates it.</summary>
@@ -59,6 +59,7 @@ public partial class KTable<TKey, TValue>
         ISerde<TGroup> groups = keySerde ?? Flow.Graph.Serdes.Get<TGroup>();
         var step = Flow.Graph.Add<TGroup, Change<TValue>>([Flow.Step], (task, outlet) => task.OutletOf(Flow.Step).ReadChanges(
             new Regrouping<TKey, TValue, TGroup>(task, name, Flow.Graph.RepartitionTopicOf(name), groups, key, outlet).Receive));
+        step.Label = nameof(GroupBy);
         return new(new Flow<TGroup, Change<TValue>>(step, groups, new ChangeSerde<TValue>(Flow.Values)).Repartition(name), Flow.Values);
     }
 
@@ -78,4 +79,10 @@ public partial class KTable<TKey, TValue>
     /// <summary>Writes every change to a topic. A deletion is a tombstone.</summary>
     public void To(string topic, ISerde<TKey>? keySerde = null, ISerde<TValue>? valueSerde = null) =>
         ToStream().To(topic, keySerde, valueSerde);
+
+    internal KTable<TKey, TValue> Labeled(string label)
+    {
+        Flow.Step.Label = label;
+        return this;
+    }
 }

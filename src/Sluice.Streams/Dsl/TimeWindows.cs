@@ -9,12 +9,18 @@ namespace Sluice.Streams;
 /// </summary>
 public sealed class TimeWindows
 {
-    private TimeWindows(WindowKind kind, long sizeMs, long advanceMs, long graceMs)
+    private readonly long _offsetMs;
+    private readonly TimeZoneInfo? _zone;
+    private readonly WindowGrid? _grid; // null if windows are counted from 1970 in UTC
+
+    private TimeWindows(WindowKind kind, long sizeMs, long advanceMs, long graceMs, long offsetMs = 0, TimeZoneInfo? zone = null)
     {
         Kind = kind;
         SizeMs = sizeMs;
         AdvanceMs = advanceMs;
         GraceMs = graceMs;
+        (_offsetMs, _zone) = (offsetMs, zone);
+        if (offsetMs != 0 || zone is not null) _grid = new WindowGrid(sizeMs, advanceMs, offsetMs, zone);
         RetentionMs = LeastRetentionMs;
     }
 
@@ -27,14 +33,15 @@ public sealed class TimeWindows
 
     internal long GraceMs { get; }
 
-    internal long RetentionMs { get; private init; }
+    internal long RetentionMs { get; private init => field = Math.Max(value, LeastRetentionMs + (_grid?.StretchMs ?? 0)); }
 
     internal StoreKind StoreKind => Kind == WindowKind.Session ? StoreKind.Session : StoreKind.Window;
 
     /// <summary>What gives stored windows their meaning. A session is stored with both bounds, so the gap is no part of that.</summary>
     internal string Layout => Kind switch
     {
-        WindowKind.Hopping => $"windows of {SizeMs} ms that advance by {AdvanceMs} ms",
+        WindowKind.Hopping => $"windows of {SizeMs} ms that advance by {AdvanceMs} ms"
+            + (_offsetMs == 0 ? "" : $", shifted by {_offsetMs} ms") + (_zone is null ? "" : $", in {_zone.Id}"),
         WindowKind.Sliding => $"sliding windows of {SizeMs} ms",
         _ => "sessions",
     };
@@ -62,7 +69,20 @@ public sealed class TimeWindows
 
     /// <summary>Keeps closed windows for queries. The time counts from a window's start, or from a session's end.</summary>
     public TimeWindows WithRetention(TimeSpan retention) =>
-        new(Kind, SizeMs, AdvanceMs, GraceMs) { RetentionMs = EventTime.ToMs(retention, LeastRetentionMs) };
+        new(Kind, SizeMs, AdvanceMs, GraceMs, _offsetMs, _zone) { RetentionMs = EventTime.ToMs(retention, LeastRetentionMs) };
+
+    /// <summary>Lets tumbling or hopping windows follow a local clock. With daylight saving, a day can have 23 or 25 hours.</summary>
+    public TimeWindows InTimeZone(TimeZoneInfo zone)
+    {
+        ArgumentNullException.ThrowIfNull(zone);
+        return Aligned(_offsetMs, zone);
+    }
+
+    /// <summary>Lets tumbling or hopping windows follow the clock of a zone such as <c>Europe/Berlin</c>.</summary>
+    public TimeWindows InTimeZone(string id) => InTimeZone(TimeZoneInfo.FindSystemTimeZoneById(id));
+
+    /// <summary>Lets tumbling or hopping windows begin later: days at 06:00 with six hours, and weeks on Monday with four days.</summary>
+    public TimeWindows WithOffset(TimeSpan offset) => Aligned(EventTime.ToMs(offset, long.MinValue), _zone);
 
     /// <summary>Returns the serde for keys of these windows in a topic. Its format is that of Kafka Streams.</summary>
     /// <param name="keySerde">For the key inside. The default is that of <see cref="SerdeRegistry.Default"/>.</param>
@@ -70,15 +90,29 @@ public sealed class TimeWindows
         new WindowedSerde<TKey>(keySerde ?? SerdeRegistry.Default.Get<TKey>(), this);
 
     /// <summary>Returns the highest start of a closed window, or end of a closed session. Only hopping windows exclude their end.</summary>
-    internal long ClosedUpTo(long streamTime) => streamTime - GraceMs - SizeMs - (Kind == WindowKind.Hopping ? 0 : 1);
+    internal long ClosedUpTo(long streamTime) => _grid is null
+        ? streamTime - GraceMs - SizeMs - (Kind == WindowKind.Hopping ? 0 : 1)
+        : _grid.FirstStart(Math.Min(streamTime - GraceMs, EventTime.Max)) - 1;
+
+    /// <summary>Returns the start of the first tumbling or hopping window that contains a time.</summary>
+    internal long FirstStart(long time) => _grid?.FirstStart(time) ?? (Math.Max(0, time - SizeMs + AdvanceMs) / AdvanceMs * AdvanceMs);
+
+    internal long NextStart(long start) => _grid?.NextStart(start) ?? (start + AdvanceMs);
+
+    /// <summary>Returns the end of a window that is no session.</summary>
+    internal long EndOf(long start) => _grid?.EndOf(start) ?? (start + SizeMs);
 
     /// <summary>Returns the window of an entry in a store.</summary>
     internal Windowed<TKey> At<TKey>(TKey key, long time, long tag) => Kind == WindowKind.Session
         ? new(key, EventTime.ToDate(tag), EventTime.ToDate(time))
-        : new(key, EventTime.ToDate(time), EventTime.ToDate(time + SizeMs));
+        : new(key, EventTime.ToDate(time), EventTime.ToDate(EndOf(time)));
 
     /// <summary>Returns where a store has a window.</summary>
     internal (long Time, long Tag) Locate<TKey>(in Windowed<TKey> window) => Kind == WindowKind.Session
         ? (window.End.ToUnixTimeMilliseconds(), window.Start.ToUnixTimeMilliseconds())
         : (window.Start.ToUnixTimeMilliseconds(), 0);
+
+    private TimeWindows Aligned(long offsetMs, TimeZoneInfo? zone) => Kind == WindowKind.Hopping
+        ? new(Kind, SizeMs, AdvanceMs, GraceMs, ((offsetMs % AdvanceMs) + AdvanceMs) % AdvanceMs, zone) { RetentionMs = RetentionMs }
+        : throw new InvalidOperationException("Sliding windows and sessions begin with their records, so they take no zone or offset.");
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Sluice.Streams.Operators;
 using Sluice.Streams.State;
 using Sluice.Streams.Topologies;
@@ -33,7 +34,7 @@ public sealed partial class WindowedStream<TKey, TValue>
         return Add(name, Fold.Aggregate(serde ?? _flow.Graph.Serdes.Get<TResult>(), seed, add, merge));
     }
 
-    private WindowedTable<TKey, TSum> Add<TSum>(string name, Fold<TValue, TSum> fold)
+    private WindowedTable<TKey, TSum> Add<TSum>(string name, Fold<TValue, TSum> fold, [CallerMemberName] string label = "")
     {
         var description = new StoreDescription(name, _windows.StoreKind) { RetentionMs = _windows.RetentionMs };
         var step = _flow.ThenWithStore<Windowed<TKey>, TSum, TSum>(description, fold.Serde, (task, store, outlet) =>
@@ -49,6 +50,7 @@ public sealed partial class WindowedStream<TKey, TValue>
         }, _windows.Layout);
         step.Closing = new(_windows.GraceMs, _windows.SizeMs, _windows.AdvanceMs);
         if (_windows.Kind != WindowKind.Session) _flow.Graph.WindowSizesMs[name] = _windows.SizeMs;
+        step.Label = $"{label} in {_windows.Layout}";
         return new(new(step, _windows.KeySerde(_flow.Keys), fold.Serde), name, _windows, _flow.Keys);
     }
 }

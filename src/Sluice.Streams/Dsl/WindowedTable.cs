@@ -22,7 +22,7 @@ public sealed partial class WindowedTable<TKey, TValue> : KTable<Windowed<TKey>,
     public KStream<Windowed<TKey>, TValue> WhenClosed()
     {
         if (_closed is not null) return _closed;
-        Step<Windowed<TKey>, TValue> step = Flow.Step.Then<Windowed<TKey>, TValue>(HoldUntilClosed);
+        Step<Windowed<TKey>, TValue> step = Flow.Step.Then<Windowed<TKey>, TValue>(HoldUntilClosed).Labeled(nameof(WhenClosed));
         Flow.Graph.AddStore(step, new(PendingStore, _windows.StoreKind) { IsTimeOrdered = true });
         return _closed = new(Flow with { Step = step });
     }

@@ -8,6 +8,9 @@ public interface IStreamsApplication
 
     StreamsStatus Status { get; }
 
+    /// <summary>Returns its topics, steps and stores, as text or as a diagram. It needs no broker, and works before the start.</summary>
+    TopologyOutline Describe() => throw new NotSupportedException($"{GetType()} is not an application of MapStreams.");
+
     /// <summary>Returns the state with a name, for queries. For windows and sessions, the key is the one without its window.</summary>
     /// <exception cref="ArgumentException">No state has this name and these types.</exception>
     IStateStore<TKey, TValue> Store<TKey, TValue>(string name);

@@ -49,6 +49,8 @@ internal sealed class StreamsApplication(StreamsContext context, IHostApplicatio
     public IStateStore<TKey, TValue> Store<TKey, TValue>(string name) =>
         new StateStore<TKey, TValue>(context, name, () => _loop?.Tasks.All ?? []);
 
+    public TopologyOutline Describe() => new(context.Topology);
+
     public Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         IdleWait.RunAsync(this, timeout ?? TimeSpan.FromSeconds(30), Stopping.Token, cancellationToken);
 

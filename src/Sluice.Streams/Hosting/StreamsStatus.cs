@@ -31,6 +31,9 @@ public sealed record StreamsStatus
     /// <summary>The records whose keys belong to another partition. They are processed, but joins and queries can miss them.</summary>
     public long WrongPartition { get; init; }
 
+    /// <summary>The records of streams that have found no partner in a table, in inner and in left joins.</summary>
+    public long Unmatched { get; init; }
+
     public long DeadLettered { get; init; }
 
     /// <summary>The failed attempts that were repeated.</summary>

@@ -48,6 +48,7 @@ internal static class StreamsTelemetry
     {
         Count("processed", static status => status.Processed, Records, "Records whose results are committed.");
         Count("wrong_partition", static status => status.WrongPartition, Records, "Records whose keys belong to another partition.");
+        Count("unmatched", static status => status.Unmatched, Records, "Records that have found no partner in a table.");
         Count("dead_lettered", static status => status.DeadLettered, Records, "Records that were given up.");
         Count("retries", static status => status.Retries, "{attempt}", "Failed attempts that are repeated.");
         Count("commits", static status => status.Commits, "{transaction}", "Committed transactions.");

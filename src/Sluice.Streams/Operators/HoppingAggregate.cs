@@ -10,9 +10,8 @@ internal sealed class HoppingAggregate<TKey, TValue, TSum>(
 {
     protected override bool Add(in Item<TKey, TValue> item, long closedUpTo)
     {
-        long advance = Windows.AdvanceMs;
-        long first = Math.Max(0, item.Time - Windows.SizeMs + advance) / advance * advance;
-        for (long start = first; start <= item.Time; start += advance)
+        long first = Windows.FirstStart(item.Time);
+        for (long start = first; start <= item.Time; start = Windows.NextStart(start))
         {
             if (start <= closedUpTo) continue;
             Maybe<TSum> sum = Fold.Add(Store.Find(item.Key.Value, out long timestamp, start), item.Value.Value);

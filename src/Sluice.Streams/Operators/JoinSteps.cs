@@ -1,4 +1,5 @@
 using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
 using Sluice.Streams.Topologies;
 
 namespace Sluice.Streams.Operators;
@@ -8,6 +9,8 @@ internal static class JoinSteps
 {
     public static Maybe<Joined<TLeft, TRight>> Pair<TLeft, TRight>(Maybe<TLeft> left, Maybe<TRight> right) =>
         new(new(left.Value, right.Value, left.Exists, right.Exists));
+
+    public static string LabelOf(JoinKind kind) => kind == JoinKind.Inner ? "Join" : $"{kind}Join";
 
     public static Flow<TKey, Joined<TLeft, TRight>> Streams<TKey, TLeft, TRight>(
         Flow<TKey, TLeft> left, Flow<TKey, TRight> right, JoinRule rule)
@@ -28,6 +31,7 @@ internal static class JoinSteps
         var step = graph.Add<TKey, Joined<TLeft, TRight>>(
             [left.Step, right.Step], (task, outlet) => _ = new StreamJoin<TKey, TLeft, TRight>(task, rule, left, right, outlet));
         step.Closing = new(rule.GraceMs);
+        step.Label = LabelOf(rule.Kind);
         graph.AddStore(step, new(rule.LeftStore, StoreKind.JoinBuffer) { RetentionMs = rule.RetentionMs });
         graph.AddStore(step, new(rule.RightStore, StoreKind.JoinBuffer) { RetentionMs = rule.RetentionMs });
         if (rule.Kind != JoinKind.Inner) graph.AddStore(step, new(rule.UnmatchedStore, StoreKind.Unmatched) { IsTimeOrdered = true });
@@ -48,10 +52,11 @@ internal static class JoinSteps
             {
                 if (!task.Admit(name, item.Time, item.Key.Exists || kind == JoinKind.Left, item.Value.Exists)) return;
                 Maybe<TRight> partner = item.Key.Exists ? find(item.Key.Value, out _) : default;
+                if (!partner.Exists) task.Drop(DropReason.NoPartner, name, item.Time);
                 if (partner.Exists || kind == JoinKind.Left) outlet.Send(item.With(Pair(item.Value, partner)));
             });
         });
-        stream.Graph.Copartition(step);
+        stream.Graph.Copartition(step.Labeled(LabelOf(kind)));
         stream.Graph.LookedUpTopics.UnionWith(table.Flow.Step.Sources);
         return new(step, stream.KeySerde, ValueSerde: null);
     }
@@ -70,6 +75,7 @@ internal static class JoinSteps
             TTableKey? key = findKey(item.Key.Value, item.Value.Value);
             if (!task.Admit(Name, item.Time, key is not null || kind == JoinKind.Left, hasValue: true)) return;
             Maybe<TRight> partner = key is not null && table.TryGetValue(key, out TRight? found) ? new(found) : default;
+            if (!partner.Exists) task.Drop(DropReason.NoPartner, Name, item.Time);
             if (partner.Exists || kind == JoinKind.Left) outlet.Send(item.With(Pair(item.Value, partner)));
         });
     }
@@ -82,7 +88,7 @@ internal static class JoinSteps
         RequireSamePartitions(name, table.Flow, other.Flow);
         var step = table.Flow.Graph.Add<TKey, Joined<TLeft, TRight>>([table.Flow.Step, other.Flow.Step], (task, outlet) =>
             new TableJoin<TKey, TLeft, TRight>(task.OutletOf(table.Flow.Step), task.OutletOf(other.Flow.Step), outlet, kind).Connect());
-        table.Flow.Graph.Copartition(step);
+        table.Flow.Graph.Copartition(step.Labeled(LabelOf(kind)));
         return new(new(step, table.Flow.KeySerde, ValueSerde: null), name);
     }
 

@@ -12,7 +12,9 @@ internal sealed class Sink<TKey, TValue>(TaskContext task, string topic, ISerde<
     private readonly bool _isValuePlain = IsPlain((values as IWrappingSerde)?.Inner ?? values);
     private Headers _unused = [];
 
-    public void Write(in Item<TKey, TValue> item)
+    public void Write(in Item<TKey, TValue> item) => WriteTo(topic, item);
+
+    public void WriteTo(string topic, in Item<TKey, TValue> item)
     {
         Headers headers = _isKeyPlain && _isValuePlain ? item.Headers : MakeChangeable(item.Headers);
         _buffer.ResetWrittenCount();

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Sluice.Streams.State;
 using Sluice.Streams.Tasks;
 using Sluice.Streams.Topologies;
@@ -15,9 +16,20 @@ internal static class TableSteps
             Maybe<TValue> old = outlet.NeedsOldValues ? store.Find(item.Key.Value, out _) : default;
             store.Set(item.Key.Value, item.Value, item.Time);
             outlet.Send(new(item.Key, item.Value, item.Time, item.Headers, old));
+        }).Labeled("ToTable");
+
+    /// <summary>Keeps the results of a join, and passes on no tombstone that deletes nothing.</summary>
+    public static KTable<TKey, TValue> Results<TKey, TValue>(Flow<TKey, TValue> input, string name) =>
+        Stored(input, name, input.Values, (_, store, outlet) => (in item) =>
+        {
+            Maybe<TValue> old = outlet.NeedsOldValues || !item.Value.Exists ? store.Find(item.Key.Value, out long _) : default;
+            if (!item.Value.Exists && !old.Exists) return;
+            store.Set(item.Key.Value, item.Value, item.Time);
+            outlet.Send(new(item.Key, item.Value, item.Time, item.Headers, old));
         });
 
-    public static KTable<TKey, TSum> Aggregate<TKey, TValue, TSum>(Flow<TKey, TValue> input, string name, Fold<TValue, TSum> fold) =>
+    public static KTable<TKey, TSum> Aggregate<TKey, TValue, TSum>(
+        Flow<TKey, TValue> input, string name, Fold<TValue, TSum> fold, [CallerMemberName] string label = "") =>
         Stored(input, name, fold.Serde, (task, store, outlet) => (in item) =>
         {
             if (!task.Admit(name, item.Time, item.Key.Exists, item.Value.Exists)) return;
@@ -28,7 +40,7 @@ internal static class TableSteps
             time = Math.Max(time, item.Time);
             store.Set(item.Key.Value, sum, time);
             outlet.Send(new(item.Key, sum, time, item.Headers, old));
-        });
+        }).Labeled(label);
 
     /// <summary>A view of a table, which stores nothing. A filter sends no tombstone for a key that it has never let through.</summary>
     public static Step<TKey, TResult> View<TKey, TValue, TResult>(

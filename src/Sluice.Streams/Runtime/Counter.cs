@@ -9,6 +9,7 @@ internal enum Counter
     Failed,
     OutOfRange,
     WrongPartition,
+    Unmatched,
     Processed,
     DeadLettered,
     Retries,

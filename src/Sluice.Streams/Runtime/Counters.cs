@@ -20,6 +20,7 @@ internal sealed class Counters
     {
         Dropped = DropReasons.Zip(_counts).ToDictionary(),
         WrongPartition = this[Counter.WrongPartition],
+        Unmatched = this[Counter.Unmatched],
         Processed = this[Counter.Processed],
         DeadLettered = this[Counter.DeadLettered],
         Retries = this[Counter.Retries],

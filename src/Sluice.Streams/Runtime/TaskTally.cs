@@ -23,6 +23,7 @@ internal sealed class TaskTally(StreamsContext context, string task)
         {
             DropReason.Late => Counter.Late,
             DropReason.NoKey => Counter.NoKey,
+            DropReason.NoPartner => Counter.Unmatched,
             _ => Counter.NoValue,
         };
         if (Counts[counter]++ == 0) _examples[counter] = record;
@@ -36,6 +37,9 @@ internal sealed class TaskTally(StreamsContext context, string task)
     public void OnCommitted()
     {
         InstanceTally total = context.Tally;
+
+        // A join may be meant as a filter, so only the instance's first record without a partner is logged.
+        if (total.Counts[Counter.Unmatched] > 0) _examples.Remove(Counter.Unmatched);
         total.Counts.Add(Counts);
         foreach ((Counter counter, DroppedRecord example) in _examples) total.Warn(counter, task, Describe(example));
         if (_examples.TryGetValue(Counter.Late, out DroppedRecord late))
@@ -59,6 +63,11 @@ internal sealed class TaskTally(StreamsContext context, string task)
     private static string Describe(DroppedRecord record)
     {
         string which = record.Topic is null ? "a result" : $"offset {record.Offset} of {record.Topic}";
+        if (record.Reason == DropReason.NoPartner)
+        {
+            return $"has found no partner for {which} in the step {record.Step}. If the table was written later than the stream, "
+                + "call LoadFirst() on it. Further such records are only counted.";
+        }
         string why = record.Reason switch
         {
             DropReason.NoKey => "it has no key",

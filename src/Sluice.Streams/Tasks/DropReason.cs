@@ -7,4 +7,7 @@ internal enum DropReason
     Late,
     NoKey,
     NoValue,
+
+    /// <summary>A table has no row for it. That can be meant, and a left join passes it on, so users see a count of its own.</summary>
+    NoPartner,
 }

@@ -86,6 +86,8 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
         return AddSource(topic, keys, values);
     }
 
+    public bool IsInternal(string topic) => _internalTopics.Contains(topic.Replace('.', '_'));
+
     public string RepartitionTopicOf(string name) => $"{application}-{name}-repartition";
 
     public void AddStore(Step step, StoreDescription store)
