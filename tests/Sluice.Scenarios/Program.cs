@@ -11,6 +11,7 @@ using Sluice.Scenarios.Moves;
 using Sluice.Scenarios.Outages;
 using Sluice.Scenarios.Power;
 using Sluice.Scenarios.Queues;
+using Sluice.Scenarios.Scale;
 using Sluice.Scenarios.Tiering;
 using Sluice.TestKit.Histories;
 
@@ -39,6 +40,7 @@ internal static class Program
         ["migrate", .. var options] => MigrationCampaign.RunAsync(options),
         ["everyday", .. var options] => EverydayCampaign.RunAsync(options),
         ["capacity", .. var options] => Task.FromResult(CapacityCampaign.Run(options)),
+        ["scale", .. var options] => Task.FromResult(ScaleCampaign.Run(options)),
         ["Worker", var servers, var mode] => Worker.RunAsync(servers, Enum.Parse<ShareAcquireMode>(mode)),
         ["upgrade", var previous] => new RollingUpgrade(Path.GetFullPath(previous)).RunAsync(),
         ["Copier", var servers, var stage, var id] => SluiceCopier.RunAsync(servers, int.Parse(stage, CultureInfo.InvariantCulture), id),

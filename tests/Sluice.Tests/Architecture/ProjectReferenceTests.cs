@@ -65,6 +65,7 @@ public sealed class ProjectReferenceTests
         "<InternalsVisibleTo Include=\"Sluice.Server\" Condition=\"'$(IsBelowServer)' == 'true'\" />",
         "<InternalsVisibleTo Include=\"Sluice.Inspection\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Metadata'\" />",
         "<InternalsVisibleTo Include=\"Sluice.Inspection\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Schemas'\" />",
+        "<InternalsVisibleTo Include=\"Sluice.Metadata\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Base'\" />",
         "<InternalsVisibleTo Include=\"sluice;Sluice.WebConsole;Sluice.ConsoleTests\" />",
         "<InternalsVisibleTo Include=\"Sluice.RegistryTests;sluice\" />",
         "<InternalsVisibleTo Include=\"Sluice.ConsoleTests;sluice\" />",
