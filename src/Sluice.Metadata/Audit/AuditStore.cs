@@ -16,6 +16,12 @@ internal sealed class AuditStore(long maxBytes)
     /// <summary>What the file lacks, or null if the file must be replaced.</summary>
     private List<StoredAuditEntry>? _unsaved = [];
 
+    /// <summary>Tells this copy from all others, also from that of the node's previous run. Release 0.4.0 has none, which is 0.</summary>
+    public long CopyId { get; init; }
+
+    /// <summary>Rises with each new entry, so that a peer can ask what has changed since its last exchange.</summary>
+    public long ChangeCount { get; private set; }
+
     public long HeldBytes { get; private set; }
 
     /// <summary>Entries up to this time may be missing. It is 0 while no node has dropped or lost one.</summary>
@@ -37,6 +43,7 @@ internal sealed class AuditStore(long maxBytes)
     {
         if (!_runs.TryGetValue(entry.Run, out Run? run)) _runs.Add(entry.Run, run = new Run());
         if (entry.Sequence <= run.Seen) return;
+        run.ChangedAt = ++ChangeCount;
         if (!followsGap) run.Seen = entry.Sequence;
         if (!run.Entries.TryAdd(entry.Sequence, entry)) return;
 
@@ -67,16 +74,52 @@ internal sealed class AuditStore(long maxBytes)
     /// <summary>Says what this copy has seen, and adds what a peer lacks according to its last page, if there was one.</summary>
     public AuditPage CreatePageFor(IReadOnlyList<AuditPageRun>? peer)
     {
-        Dictionary<(int, long), long> seenByPeer = [];
-        foreach (AuditPageRun run in peer ?? []) seenByPeer[(run.NodeId, run.RunId)] = run.SenderHas;
+        if (peer is null) return CreatePage(_runs.Keys, static _ => null);
+        Dictionary<(int, long), long> seenByPeer = IndexSeen(peer);
+        return CreatePage(_runs.Keys, id => seenByPeer.GetValueOrDefault(id));
+    }
 
+    /// <summary>Returns the controller's response to the page of an <see cref="AuditPeer"/>, which must have been merged.</summary>
+    public AuditPage Answer(AuditPage request)
+    {
+        AuditPage response;
+        if (request.CopyId == 0)
+        {
+            response = CreatePageFor(request.Runs);
+        }
+        else
+        {
+            // The request names only some runs. Of the others, the peer is told how far they are, and asks for what it lacks.
+            Dictionary<(int, long), long> named = IndexSeen(request.Runs);
+            long knownChanges = request.CopyId == CopyId ? request.ChangeCount : 0;
+            IEnumerable<(int, long)> runs = named.Keys.Union(ListChangedRuns(knownChanges));
+            response = CreatePage(runs, id => named.TryGetValue(id, out long seen) ? seen : null);
+        }
+        (response.CopyId, response.ChangeCount) = (CopyId, ChangeCount);
+        return response;
+    }
+
+    /// <summary>Returns the runs that have got an entry since <see cref="ChangeCount"/> had this value.</summary>
+    public IEnumerable<(int NodeId, long RunId)> ListChangedRuns(long since) =>
+        since >= ChangeCount ? [] : _runs.Where(run => run.Value.ChangedAt > since).Select(static run => run.Key);
+
+    /// <summary>Returns true if this copy or a peer may have an entry of the run for the other.</summary>
+    public bool Differs((int NodeId, long RunId) id, long seenByPeer) =>
+        _runs.TryGetValue(id, out Run? run) ? seenByPeer > run.Seen || run.LastKept > seenByPeer : seenByPeer > 0;
+
+    /// <summary>Says what this copy has seen of some runs, and adds the entries that a peer is known to lack.</summary>
+    /// <param name="runs">The runs to name.</param>
+    /// <param name="findSeenByPeer">Returns the peer's last sequence of a run, or null if that is unknown.</param>
+    public AuditPage CreatePage(IEnumerable<(int NodeId, long RunId)> runs, Func<(int, long), long?> findSeenByPeer)
+    {
         var page = new AuditPage { MissingUntilMs = MissingUntilMs };
         int bytes = 0;
-        foreach (var (id, run) in _runs)
+        foreach (var id in runs)
         {
-            long seen = seenByPeer.GetValueOrDefault(id);
-            page.Runs.Add(new() { NodeId = id.NodeId, RunId = id.RunId, SenderHas = run.Seen, ReceiverHas = seen });
-            if (peer is null || run.LastKept <= seen) continue;
+            Run? run = _runs.GetValueOrDefault(id);
+            long? seen = findSeenByPeer(id);
+            page.Runs.Add(new() { NodeId = id.NodeId, RunId = id.RunId, SenderHas = run?.Seen ?? 0, ReceiverHas = seen ?? 0 });
+            if (run is null || seen is null || run.LastKept <= seen) continue;
             foreach (StoredAuditEntry entry in run.Entries.Values.Where(entry => entry.Sequence > seen))
             {
                 page.HasMore = bytes >= PageBytes;
@@ -103,6 +146,13 @@ internal sealed class AuditStore(long maxBytes)
         List<StoredAuditEntry>? unsaved = _unsaved;
         _unsaved = [];
         return unsaved is null ? (AuditFile.Encode([.. Entries], MissingUntilMs), true) : (AuditFile.Encode(unsaved, 0), false);
+    }
+
+    private static Dictionary<(int, long), long> IndexSeen(IReadOnlyList<AuditPageRun> runs)
+    {
+        Dictionary<(int, long), long> seen = [];
+        foreach (AuditPageRun run in runs) seen[(run.NodeId, run.RunId)] = run.SenderHas;
+        return seen;
     }
 
     /// <summary>
@@ -140,6 +190,9 @@ internal sealed class AuditStore(long maxBytes)
 
         /// <summary>The last sequence that was added. It outlasts its entry, so that peers don't send dropped entries again.</summary>
         public long Seen { get; set; }
+
+        /// <summary>The <see cref="ChangeCount"/> after its last change.</summary>
+        public long ChangedAt { get; set; }
 
         public long LastKept => Entries.Count == 0 ? 0 : Entries.Keys[^1];
     }

@@ -29,3 +29,5 @@ data AuditPage v0 flexible v0+
     RunId         int64
     SenderHas     int64  # the last sequence
     ReceiverHas   int64  # as far as the sender knows; the entries follow it
+  CopyId          int64  v0+ tag0  # the controller's copy, new with each start; if both pages have the same, they name only some runs
+  ChangeCount     int64  v0+ tag1  # of that copy; a request repeats the last response's

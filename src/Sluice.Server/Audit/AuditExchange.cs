@@ -30,7 +30,6 @@ internal sealed class AuditExchange(AuditTrail trail, Lane lane, Func<bool> isAc
         + $"It must be a current release of Sluice, with {AuditTrail.EnableSetting}=true.";
 
     private List<Action<string?>> _readers = [];
-    private List<AuditPageRun>? _controllerHas;
     private bool _isInRound;
     private bool _isStopped;
     private int _isAwake;
@@ -73,20 +72,17 @@ internal sealed class AuditExchange(AuditTrail trail, Lane lane, Func<bool> isAc
             EndRound(readers, isActive() ? null : Unreachable);
             return;
         }
-        AuditPage sent = trail.CreatePageFor(_controllerHas);
+        AuditPage sent = trail.CreateRequest();
         var request = new DescribeClusterRequest { AuditPage = AuditCodec.Encode(sent) };
         controller.Send(new PeerRequest<DescribeClusterResponse>(ApiKey.DescribeCluster, _ => request, response =>
         {
             if (response?.AuditPage is not { } bytes || AuditCodec.Decode<AuditPage>(bytes) is not { } received)
             {
-                _controllerHas = null;
+                trail.OnRequestFailed();
                 EndRound(readers, response is null or { ErrorCode: (short)ErrorCode.NotController } ? Unreachable : Refused);
                 return;
             }
-            if (_controllerHas is null) Wake(); // Only now is it known what to send.
-            trail.Merge(received);
-            _controllerHas = received.Runs;
-            if (received.HasMore || sent.HasMore) Send(readers);
+            if (trail.OnResponse(sent, received)) Send(readers);
             else EndRound(readers, problem: null);
         }));
     }

@@ -23,6 +23,7 @@ internal sealed class AuditTrail
 
     private readonly Lock _gate = new();
     private readonly AuditStore _store;
+    private readonly AuditPeer _controller;
     private readonly NodeSeams _seams;
     private readonly int _nodeId;
     private long _runId;
@@ -31,7 +32,11 @@ internal sealed class AuditTrail
     private AuditTrail(BrokerSettings settings, NodeSeams seams)
     {
         (_nodeId, _seams) = (settings.NodeId, seams);
-        _store = new AuditStore(Math.Min(settings.Long(MaxBytesSetting), seams.MemoryBytes / MemoryDivisor));
+        _store = new AuditStore(Math.Min(settings.Long(MaxBytesSetting), seams.MemoryBytes / MemoryDivisor))
+        {
+            CopyId = unchecked((long)seams.Random.Next()) | 1,
+        };
+        _controller = new AuditPeer(_store);
         Writer = new AuditWriter(this, seams, $"{settings.Disk.MetadataLogDir}/{AuditFile.Name}");
     }
 
@@ -74,21 +79,38 @@ internal sealed class AuditTrail
         Exchange?.Wake();
     }
 
-    /// <inheritdoc cref="AuditStore.Merge"/>
-    public void Merge(AuditPage page)
+    /// <summary>Merges the page of another node, and returns the controller's response.</summary>
+    public AuditPage Answer(AuditPage request)
     {
+        AuditPage response;
         lock (_gate)
         {
-            _store.Merge(page);
-            if (!_store.HasUnsaved) return;
+            _store.Merge(request);
+            response = _store.Answer(request);
         }
-        Writer.Wake();
+        SaveIfChanged();
+        return response;
     }
 
-    /// <inheritdoc cref="AuditStore.CreatePageFor"/>
-    public AuditPage CreatePageFor(IReadOnlyList<AuditPageRun>? peer)
+    /// <summary>Returns the next page for the active controller.</summary>
+    public AuditPage CreateRequest()
     {
-        lock (_gate) return _store.CreatePageFor(peer);
+        lock (_gate) return _controller.CreateRequest();
+    }
+
+    /// <inheritdoc cref="AuditPeer.OnResponse"/>
+    public bool OnResponse(AuditPage request, AuditPage response)
+    {
+        bool hasMore;
+        lock (_gate) hasMore = _controller.OnResponse(request, response);
+        SaveIfChanged();
+        return hasMore;
+    }
+
+    /// <inheritdoc cref="AuditPeer.Forget"/>
+    public void OnRequestFailed()
+    {
+        lock (_gate) _controller.Forget();
     }
 
     /// <inheritdoc cref="AuditSearch.Find"/>
@@ -111,5 +133,14 @@ internal sealed class AuditTrail
             if (isFileInDoubt) _store.MarkAllUnsaved();
             return _store.HasUnsaved ? _store.TakeUnsaved() : null;
         }
+    }
+
+    private void SaveIfChanged()
+    {
+        lock (_gate)
+        {
+            if (!_store.HasUnsaved) return;
+        }
+        Writer.Wake();
     }
 }

@@ -49,8 +49,7 @@ internal static class AuditRequests
         }
         else if (AuditCodec.Decode<AuditPage>(request.AuditPage) is { } received)
         {
-            trail.Merge(received);
-            Respond(trail.CreatePageFor(received.Runs));
+            Respond(trail.Answer(received));
         }
         else
         {
