@@ -41,6 +41,9 @@ public abstract class Lane
     /// </summary>
     internal virtual long CpuNs => -1;
 
+    /// <summary>Rises with each event, posted work and timer that the lane has finished. Can be read from any thread.</summary>
+    internal virtual long FinishedWork => 0;
+
     /// <summary>The CPU time of the longest step so far. It may be up to 1 ms too high. Any thread may read it.</summary>
     internal long LongestStepNs => Volatile.Read(ref _longestStepNs);
 

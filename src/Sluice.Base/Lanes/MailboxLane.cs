@@ -18,6 +18,7 @@ internal abstract class MailboxLane(
     private Instant _now = Clock.Now(time);
     private long _nowMs = Clock.NowMs(time);
     private int _queued;
+    private long _finishedWork;
     private object? _lastToken;
 
     public override string Name => settings.Name;
@@ -27,6 +28,8 @@ internal abstract class MailboxLane(
     public override long NowMs => _nowMs;
 
     public override IPoller Poller => poller;
+
+    internal override long FinishedWork => Volatile.Read(ref _finishedWork);
 
     protected LaneSettings Settings => settings;
 
@@ -123,6 +126,7 @@ internal abstract class MailboxLane(
             {
                 fault(this, exception);
             }
+            Volatile.Write(ref _finishedWork, _finishedWork + 1);
         }
 
         _ready.AsSpan(0, count).Clear();
@@ -142,6 +146,7 @@ internal abstract class MailboxLane(
             {
                 fault(this, exception);
             }
+            Volatile.Write(ref _finishedWork, _finishedWork + 1);
         }
     }
 
@@ -159,6 +164,7 @@ internal abstract class MailboxLane(
             {
                 fault(this, exception);
             }
+            Volatile.Write(ref _finishedWork, _finishedWork + 1);
         }
     }
 }

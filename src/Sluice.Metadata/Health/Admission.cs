@@ -12,10 +12,13 @@ internal static class Admission
     /// <summary>Returns true if a peer has reached each listener of the broker, or no peer could tell.</summary>
     public static bool IsReached(HealthSurvey survey, BrokerImage broker)
     {
-        NodeVitals[] witnesses = [.. survey.Vitals.Values.Where(peer => peer.NodeId != broker.Id && survey.IsActiveBroker(peer.NodeId))];
-        if (witnesses.Length == 0 || !survey.DoAllNodesReport) return true;
+        NodeVitals[] witnesses = [.. survey.ProbersOf(broker.Id).Select(id => survey.Vitals[id])];
+        bool hasNoGroupYet = survey.Groups.AreSeveral && survey.Image.Cluster.Broker(broker.Id) is null;
+        if ((witnesses.Length == 0 && !hasNoGroupYet) || !survey.DoAllNodesReport) return true;
 
-        bool isKnown = Array.Exists(witnesses, witness => witness.MetadataOffset >= broker.Epoch);
+        // Each registration deals the groups anew, and a witness that lacks the latest may not probe this broker yet.
+        long dealtAt = survey.Groups.AreSeveral ? survey.Image.Cluster.Brokers.Values.Max(static each => each.Epoch) : broker.Epoch;
+        bool isKnown = Array.Exists(witnesses, witness => witness.MetadataOffset >= Math.Max(dealtAt, broker.Epoch));
         return isKnown && !FindUnreached(survey, broker.Id).Any();
     }
 
@@ -39,8 +42,7 @@ internal static class Admission
 
     /// <summary>Returns the probes of each listener that works on other brokers, but that no peer has reached on this broker.</summary>
     private static IEnumerable<IGrouping<string, (int From, NodeVitalsLink Link)>> FindUnreached(HealthSurvey survey, int brokerId) =>
-        survey.LinksOf(LinkKind.Broker).Concat(survey.LinksOf(LinkKind.Client))
-            .Where(probe => probe.Link.NodeId == brokerId)
+        survey.ProbesOf(brokerId)
             .GroupBy(static probe => probe.Link.Listener, StringComparer.Ordinal)
             .Where(port => !port.Any(static probe => probe.Link.WasReached) && survey.IsReachableElsewhere(port.Key));
 }

@@ -11,8 +11,10 @@ internal static class ClientPortSymptoms
 {
     public static void Add(HealthSurvey survey, List<Diagnosis> found)
     {
+        HashSet<int> stopped = [.. from diagnosis in found where diagnosis.Impact == Impact.Stops select diagnosis.NodeId];
         var listeners = survey.LinksOf(LinkKind.Client)
-            .Where(probe => survey.IsActiveBroker(probe.Link.NodeId) && !IsStopped(probe.From) && !IsStopped(probe.Link.NodeId))
+            .Where(probe => survey.IsActiveBroker(probe.Link.NodeId))
+            .Where(probe => !stopped.Contains(probe.From) && !stopped.Contains(probe.Link.NodeId))
             .Where(probe => !survey.IsFull(probe.From) || probe.Link.SilentMs < HealthLimits.SuspectMs || survey.IsFull(probe.Link))
             .GroupBy(static probe => probe.Link.Listener, StringComparer.Ordinal).ToArray();
         foreach (var listener in listeners)
@@ -35,7 +37,5 @@ internal static class ClientPortSymptoms
                     LinkSymptoms.DescribeClosedPort(port.Key, port.Select(static probe => probe.From), longest)));
             }
         }
-
-        bool IsStopped(int nodeId) => found.Exists(diagnosis => diagnosis.NodeId == nodeId && diagnosis.Impact == Impact.Stops);
     }
 }

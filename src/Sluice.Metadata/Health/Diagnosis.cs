@@ -15,7 +15,7 @@ internal sealed record Diagnosis(int NodeId, Sickness Sickness, Impact Impact, b
     public string? LoginError { get; init; }
 }
 
-/// <summary>How much a sick node hurts clients, the least first.</summary>
+/// <summary>How much a sick node hurts clients, the least first. Nodes tell one another the numbers.</summary>
 internal enum Impact
 {
     /// <summary>A demotion would not help.</summary>

@@ -53,6 +53,12 @@ internal static class HealthLimits
     /// <summary>A node that was busy in so many of its recent ticks is overloaded.</summary>
     public const int OverloadedPercent = 30;
 
+    /// <summary>A thread that has used so much CPU time in a tick computes, even if it shares its core with many others.</summary>
+    public const int ComputingMs = TickMs / 20;
+
+    /// <summary>A backlog of requests excuses a broker's silence for at most so long. Clients give up after the same time.</summary>
+    public const int BacklogMs = 30_000;
+
     public const int SlowWriteMs = 100;
 
     /// <summary>A slow disk or a paused process takes at least this many times as long as those of its peers.</summary>

@@ -7,7 +7,11 @@ namespace Sluice.Metadata.Health;
 /// <summary>What one node knows about the health of the cluster at one moment. Immutable, and so are its vitals.</summary>
 internal sealed record HealthSurvey
 {
-    private Dictionary<int, int>? _lockouts; // a verdict asks for them once for each pair of nodes
+    // A verdict asks for these once for each node or link.
+    private Dictionary<int, int>? _lockouts;
+    private HashSet<string>? _reachedListeners;
+    private ILookup<LinkKind, (int From, NodeVitalsLink Link)>? _linksByKind;
+    private ILookup<int, (int From, NodeVitalsLink Link)>? _probesByBroker;
 
     public required MetadataImage Image { get; init; }
 
@@ -25,6 +29,14 @@ internal sealed record HealthSurvey
     /// <summary>False while an active broker or a voter sends no vitals, because it is Apache Kafka or an older Sluice.</summary>
     public bool DoAllNodesReport { get; init; } = true;
 
+    /// <summary>If set, only the links within this broker's group count, because the judge lacks the other reports on the rest.</summary>
+    public int? OnlyGroupOf { get; init; }
+
+    /// <summary>The active controller's diagnoses, or null if this node judges alone. See <see cref="SharedDiagnoses"/>.</summary>
+    public IReadOnlyList<Diagnosis>? Shared { get; init; }
+
+    public ProbeGroups Groups => ProbeGroups.Of(Image.Cluster);
+
     /// <summary>
     /// True while logins on some link have just begun to fail. All links must then show whether theirs fail too. Timeouts don't count,
     /// because more logins would only add to an overload.
@@ -39,7 +51,26 @@ internal sealed record HealthSurvey
     public bool IsActiveBroker(int nodeId) => Image.Cluster.IsActive(nodeId);
 
     /// <summary>Returns true if some node reaches all its peers on this listener. Otherwise the listener may be behind NAT.</summary>
-    public bool IsReachableElsewhere(string listener) => Vitals.Values.Any(vitals => vitals.ReachedListeners.Contains(listener));
+    public bool IsReachableElsewhere(string listener)
+    {
+        _reachedListeners ??= [.. Vitals.Values.SelectMany(static vitals => vitals.ReachedListeners)];
+        return _reachedListeners.Contains(listener);
+    }
+
+    /// <summary>Returns the active brokers that always probe this one, as far as they are heard.</summary>
+    public IEnumerable<int> ProbersOf(int brokerId) =>
+        from peer in Groups.PeersOf(brokerId) where peer.IsActive && Vitals.ContainsKey(peer.Id) select peer.Id;
+
+    /// <summary>Returns true if a probe or fetch may simply wait its turn on a processor loop of this broker.</summary>
+    public bool MayWaitInBacklog(int brokerId, NodeVitalsLink link) =>
+        link.SilentMs < HealthLimits.BacklogMs && Vitals.GetValueOrDefault(brokerId) is { HasBacklog: true };
+
+    /// <summary>Returns the reported probes of a broker's ports for brokers and for clients.</summary>
+    public IEnumerable<(int From, NodeVitalsLink Link)> ProbesOf(int brokerId)
+    {
+        _probesByBroker ??= LinksOf(LinkKind.Broker).Concat(LinksOf(LinkKind.Client)).ToLookup(static probe => probe.Link.NodeId);
+        return _probesByBroker[brokerId];
+    }
 
     /// <summary>Returns true if the link is silent only because its listener is full. Connected clients are served as usual.</summary>
     public bool IsFull(NodeVitalsLink link) => Vitals.GetValueOrDefault(link.NodeId)?.FullListeners.Contains(link.Listener) == true;
@@ -64,10 +95,18 @@ internal sealed record HealthSurvey
     /// Returns the reported links of one kind, each with the node that probes it. A broker's epoch is the offset of its registration, so a
     /// prober with a lower offset speaks of the broker's previous process.
     /// </summary>
-    public IEnumerable<(int From, NodeVitalsLink Link)> LinksOf(LinkKind kind) =>
+    public IEnumerable<(int From, NodeVitalsLink Link)> LinksOf(LinkKind kind)
+    {
+        _linksByKind ??= ListLinks().ToLookup(static probe => (LinkKind)probe.Link.Kind);
+        return _linksByKind[kind];
+    }
+
+    private IEnumerable<(int From, NodeVitalsLink Link)> ListLinks() =>
         from vitals in Vitals.Values
         from link in vitals.Links
-        where link.Kind == (sbyte)kind
-        where kind == LinkKind.Controller || vitals.MetadataOffset >= Image.Cluster.Broker(link.NodeId)?.Epoch
+        where link.Kind == (sbyte)LinkKind.Controller
+            || (IsJudged(vitals.NodeId) && IsJudged(link.NodeId) && vitals.MetadataOffset >= Image.Cluster.Broker(link.NodeId)?.Epoch)
         select (vitals.NodeId, link);
+
+    private bool IsJudged(int brokerId) => OnlyGroupOf is not { } judge || Groups.AreTogether(judge, brokerId);
 }

@@ -8,7 +8,10 @@ namespace Sluice.Metadata.Health;
 /// <param name="Outlier">The diagnosis of the only broker that should give up its roles, or null.</param>
 internal sealed record HealthVerdict(HealthSurvey Survey, ImmutableArray<Diagnosis> Diagnoses, Diagnosis? Outlier)
 {
-    /// <summary>The brokers that have stopped or are suspected of it, and so may be demoted within the next ticks.</summary>
+    /// <summary>What has stopped a broker or is suspected of it, so that it may be demoted within the next ticks.</summary>
+    public ImmutableArray<Diagnosis> Stops { get; private init; } = [];
+
+    /// <summary>The culprits of <see cref="Stops"/>.</summary>
     public ImmutableArray<int> Stopping { get; private init; } = [];
 
     /// <summary>The nodes that are the culprits of bad links, or are still demoted since they were.</summary>
@@ -29,18 +32,23 @@ internal sealed record HealthVerdict(HealthSurvey Survey, ImmutableArray<Diagnos
         ClientPortSymptoms.Add(survey, found);
         LinkSymptoms.AddLossy(survey, found);
         NodeSymptoms.AddSlowDisks(survey, found);
-        ReplicationSymptoms.Add(survey, found);
+        if (survey.Shared is null) ReplicationSymptoms.Add(survey, found); // It looks at all partitions, which one node does for all.
         LinkSymptoms.AddLockouts(survey, LinkKind.Broker, found);
         NodeSymptoms.AddPaused(survey, found);
         NodeSymptoms.AddClocks(survey, found);
         LinkSymptoms.AddBroken(survey, LinkKind.Controller, found);
         LinkSymptoms.AddLockouts(survey, LinkKind.Controller, found);
 
+        // A leader heeds its own suspicion too, because the controller's reaches it a tick or two later.
+        ImmutableArray<Diagnosis> stops = [.. found.Concat(survey.Shared ?? []).Where(static known => known.Impact == Impact.Stops)];
+        if (survey.Shared is { } shared) found = SharedDiagnoses.Combine(shared, found);
+
         ImmutableArray<Diagnosis> confirmed =
             [.. found.Where(static diagnosis => diagnosis.IsConfirmed).OrderByDescending(static diagnosis => diagnosis.Impact)];
         return new HealthVerdict(survey, confirmed, FindOutlier(survey, found))
         {
-            Stopping = [.. from diagnosis in found where diagnosis.Impact == Impact.Stops select diagnosis.NodeId],
+            Stops = stops,
+            Stopping = [.. stops.Select(static diagnosis => diagnosis.NodeId)],
         };
     }
 

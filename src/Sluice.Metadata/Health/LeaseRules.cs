@@ -11,11 +11,12 @@ internal static class LeaseRules
 {
     /// <summary>Returns until when the broker may acknowledge records that no follower has.</summary>
     /// <param name="voters">The voters. If the broker is one, it is in contact with itself.</param>
-    /// <param name="brokers">The other active brokers.</param>
-    public static Instant FindLeaseEnd(IReadOnlyList<PeerContact> voters, IReadOnlyList<PeerContact> brokers)
+    /// <param name="brokers">The other active brokers that it probes.</param>
+    /// <param name="areAllBrokers">False if there are more. Any of those could take over, so only the voters can confirm.</param>
+    public static Instant FindLeaseEnd(IReadOnlyList<PeerContact> voters, IReadOnlyList<PeerContact> brokers, bool areAllBrokers = true)
     {
-        if (brokers.Count == 0) return Instant.Never;
-        Instant confirmedAt = brokers.Min(static broker => broker.ConfirmedAt);
+        if (areAllBrokers && brokers.Count == 0) return Instant.Never;
+        Instant confirmedAt = areAllBrokers ? brokers.Min(static broker => broker.ConfirmedAt) : default;
         if (voters.Count > 0)
         {
             Instant byHalf = voters.Select(static voter => voter.ConfirmedAt).OrderDescending().ElementAt((voters.Count - 1) / 2);
@@ -29,7 +30,7 @@ internal static class LeaseRules
     /// the brokers, among them one that could take over. If most brokers hear one another, it is more likely that the voters have failed.
     /// </summary>
     /// <param name="voters">The voters. If the broker is one, it is in contact with itself.</param>
-    /// <param name="brokers">The other active brokers.</param>
+    /// <param name="brokers">The other active brokers of its group, which stand for all.</param>
     /// <param name="sharesPartitionWith">Returns true if that broker and this one have replicas of the same partition.</param>
     public static bool IsIsolated(
         IReadOnlyList<PeerContact> voters, IReadOnlyList<PeerContact> brokers, Func<int, bool> sharesPartitionWith)

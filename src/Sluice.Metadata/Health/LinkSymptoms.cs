@@ -9,6 +9,8 @@ namespace Sluice.Metadata.Health;
 /// </summary>
 internal static class LinkSymptoms
 {
+    private const int MaxNamedNodes = 8;
+
     /// <summary>Adds the culprits of the silent links to the ports for brokers, or to those for controllers.</summary>
     public static void AddBroken(HealthSurvey survey, LinkKind kind, List<Diagnosis> found)
     {
@@ -17,7 +19,7 @@ internal static class LinkSymptoms
         {
             int silentMs = link.HasAnswered ? link.SilentMs : link.SilentMs - HealthLimits.FirstResponseMs;
             if (silentMs < HealthLimits.SuspectMs) continue;
-            if (kind == LinkKind.Broker && !IsEvidence(survey, from, link)) continue;
+            if (kind == LinkKind.Broker && (!IsEvidence(survey, from, link) || survey.MayWaitInBacklog(link.NodeId, link))) continue;
             links.Add(new BadLink(from, link, IsConfirmed: silentMs >= HealthLimits.StallMs));
         }
 
@@ -25,9 +27,8 @@ internal static class LinkSymptoms
         Impact impact = kind == LinkKind.Broker ? Impact.Stops : Impact.None;
         Explain(links, found);
         AddSilentNodes(survey, kind, impact, links, found);
-        while (links.Count > 0)
+        foreach ((int culprit, List<BadLink> explained) in FindCulprits(survey, links))
         {
-            (int culprit, List<BadLink> explained) = TakeCulprit(survey, links);
             bool isInbound = survey.Vitals.ContainsKey(culprit) && explained.TrueForAll(link => link.To == culprit);
             found.Add(new Diagnosis(
                 culprit, isInbound ? Sickness.PortUnreachable : Sickness.LinkBroken, impact, IsAnyConfirmed(explained),
@@ -51,9 +52,8 @@ internal static class LinkSymptoms
                select new BadLink(probe.From, probe.Link, IsConfirmed: probe.Link.LockoutMs >= HealthLimits.LockoutMs),
         ];
         Explain(links, found);
-        while (links.Count > 0)
+        foreach ((int culprit, List<BadLink> explained) in FindCulprits(survey, links))
         {
-            (int culprit, List<BadLink> explained) = TakeCulprit(survey, links);
             bool isThreat = kind == LinkKind.Broker && IsAloneInFailingLogins(survey, culprit, explained);
             found.Add(new Diagnosis(
                 culprit, Sickness.Lockout, isThreat ? Impact.Threatens : Impact.None, IsAnyConfirmed(explained),
@@ -73,18 +73,18 @@ internal static class LinkSymptoms
         {
             if (!IsEvidence(survey, from, link) || !survey.Vitals.TryGetValue(link.NodeId, out NodeVitals? peer)) continue;
 
-            // Each direction's probes need both directions of the link, so the two ends must see the same.
+            // Each direction's probes need both directions of the link, so the two ends must see the same, if both probe.
             NodeVitalsLink? back = peer.Links.Find(other => other.NodeId == from && other.Kind == link.Kind);
             int busyPercent = Math.Max(survey.Vitals[from].BusyPercent, peer.BusyPercent);
-            int latePercent = ((link.LatePercent + (back?.LatePercent ?? 0)) / 2) - busyPercent;
+            int backPercent = back?.LatePercent ?? (survey.Groups.AreTogether(from, link.NodeId) ? 0 : link.LatePercent);
+            int latePercent = ((link.LatePercent + backPercent) / 2) - busyPercent;
             if (latePercent >= HealthLimits.SuspectedLossyPercent)
                 links.Add(new BadLink(from, link, IsConfirmed: latePercent >= HealthLimits.LossyPercent));
         }
 
         Explain(links, found);
-        while (links.Count > 0)
+        foreach ((int culprit, List<BadLink> explained) in FindCulprits(survey, links))
         {
-            (int culprit, List<BadLink> explained) = TakeCulprit(survey, links);
             int latePercent = explained.Max(static link => link.Link.LatePercent);
             found.Add(new Diagnosis(
                 culprit, Sickness.LinkLossy, Impact.Degrades, IsAnyConfirmed(explained),
@@ -110,13 +110,14 @@ internal static class LinkSymptoms
         DescribeLoginError(links.OrderByDescending(link => link.To == culprit).Select(static link => (link.From, link.Link)));
 
     /// <summary>
-    /// Returns true if no other broker can log in to this one, although they can to one another. Then new clients probably can't either.
+    /// Returns true if none of its probers can log in to a broker, although they can to one another.
+    /// Then new clients probably can't either.
     /// A login that only takes too long doesn't count, because overload causes that. Links fail and recover one by one when a password
     /// changes everywhere, so a lockout that has just ended elsewhere still protects the broker.
     /// </summary>
     private static bool IsAloneInFailingLogins(HealthSurvey survey, int culprit, List<BadLink> links)
     {
-        int[] probers = [.. survey.Vitals.Keys.Where(id => id != culprit && survey.IsActiveBroker(id))];
+        int[] probers = [.. survey.ProbersOf(culprit)];
         return probers.Length >= 2 && Array.TrueForAll(probers, IsRefused)
             && survey.LinksOf(LinkKind.Broker).Where(static probe => probe.Link.HadLockout)
                 .All(probe => culprit == probe.From || culprit == probe.Link.NodeId);
@@ -132,22 +133,21 @@ internal static class LinkSymptoms
     /// <summary>Removes the links of nodes whose silence has a diagnosis already.</summary>
     private static void Explain(List<BadLink> links, List<Diagnosis> found)
     {
-        foreach (Diagnosis diagnosis in found)
-        {
-            if (diagnosis.Impact == Impact.Stops || diagnosis.Sickness == Sickness.NotAdmitted)
-                links.RemoveAll(link => link.Touches(diagnosis.NodeId));
-        }
+        HashSet<int> explained =
+            [.. from known in found where known.Impact == Impact.Stops || known.Sickness == Sickness.NotAdmitted select known.NodeId];
+        links.RemoveAll(link => explained.Contains(link.From) || explained.Contains(link.To));
     }
 
     /// <summary>A node is silent if it sends no vitals, and no prober reaches it. Its links say nothing against the probers.</summary>
     private static void AddSilentNodes(HealthSurvey survey, LinkKind kind, Impact impact, List<BadLink> links, List<Diagnosis> found)
     {
-        int probers = survey.Vitals.Keys.Count(id => kind == LinkKind.Controller || survey.IsActiveBroker(id));
-        foreach (int nodeId in links.Select(static link => link.To).Distinct().Order().ToArray())
+        HashSet<int> silent = [];
+        foreach (var port in links.GroupBy(static link => link.To).OrderBy(static port => port.Key))
         {
-            List<BadLink> inbound = links.FindAll(link => link.To == nodeId);
-            if (survey.Vitals.ContainsKey(nodeId) || inbound.Count < probers) continue;
-            links.RemoveAll(link => link.To == nodeId);
+            (int nodeId, List<BadLink> inbound) = (port.Key, [.. port]);
+            IEnumerable<int> probers = kind == LinkKind.Controller ? survey.Vitals.Keys : survey.ProbersOf(nodeId);
+            if (survey.Vitals.ContainsKey(nodeId) || probers.Except(inbound.Select(static link => link.From)).Any()) continue;
+            silent.Add(nodeId);
             found.Add(new Diagnosis(
                 nodeId, Sickness.NodeSilent, impact, IsAnyConfirmed(inbound),
                 Invariant($"Node {nodeId} at {inbound[0].Link.Address} has not responded to {NamePeers(nodeId, inbound)} for ")
@@ -156,36 +156,40 @@ internal static class LinkSymptoms
                 LoginError = DescribeLoginError(nodeId, inbound),
             });
         }
+        links.RemoveAll(link => silent.Contains(link.To));
     }
 
     /// <summary>
-    /// Removes the links of the most accused node. One bad link accuses its ends equally. Every node must then choose the same end, and
+    /// Returns the most accused nodes one by one. One bad link accuses its ends equally. Every node must then choose the same end, and
     /// keep to it while the link heals in one direction first. So an end that is demoted for its links counts more than the direction.
     /// </summary>
-    private static (int Culprit, List<BadLink> Explained) TakeCulprit(HealthSurvey survey, List<BadLink> links)
+    private static IEnumerable<(int Culprit, List<BadLink> Explained)> FindCulprits(HealthSurvey survey, List<BadLink> links)
     {
-        // All links of a hundred brokers may be bad at once, so no criterion may scan them.
-        ILookup<int, int> targets = links.ToLookup(static link => link.From, static link => link.To);
-        ILookup<int, int> probers = links.ToLookup(static link => link.To, static link => link.From);
-        int culprit = targets.Concat(probers).Select(static end => end.Key).Distinct()
-            .OrderByDescending(id => targets[id].Union(probers[id]).Count())
-            .ThenByDescending(survey.CountLockouts)
-            .ThenByDescending(id => survey.Demoted.Contains(id) && survey.BlamedForLinks.Contains(id))
-            .ThenByDescending(id => !targets.Contains(id) && IsClosedInbound(survey, id, probers[id]))
-            .ThenByDescending(survey.Demoted.Contains)
-            .ThenBy(id => id == survey.ActiveController)
-            .ThenByDescending(probers.Contains)
-            .ThenByDescending(static id => id)
-            .First();
-        List<BadLink> explained = links.FindAll(link => link.Touches(culprit));
-        links.RemoveAll(link => link.Touches(culprit));
-        return (culprit, explained);
+        var accusations = new Accusations<BadLink>(links, static link => (link.From, link.To));
+        while (!accusations.IsEmpty)
+        {
+            int culprit = accusations.FindMostAccused()
+                .OrderByDescending(survey.CountLockouts)
+                .ThenByDescending(id => survey.Demoted.Contains(id) && survey.BlamedForLinks.Contains(id))
+                .ThenByDescending(id => IsClosedInbound(survey, id, accusations.Against(id)))
+                .ThenByDescending(survey.Demoted.Contains)
+                .ThenBy(id => id == survey.ActiveController)
+                .ThenByDescending(id => accusations.Against(id).Exists(link => link.To == id))
+                .ThenByDescending(static id => id)
+                .First();
+            yield return (culprit, accusations.Take(culprit));
+        }
     }
 
-    /// <summary>Returns true if the node sends vitals, but the probes of all other active brokers fail.</summary>
-    private static bool IsClosedInbound(HealthSurvey survey, int nodeId, IEnumerable<int> failedProbers) =>
-        survey.Vitals.ContainsKey(nodeId)
-        && !survey.Vitals.Keys.Where(id => id != nodeId && survey.IsActiveBroker(id)).Except(failedProbers).Any();
+    /// <summary>Returns true if the node sends vitals and reaches its peers, but all brokers that probe it fail.</summary>
+    private static bool IsClosedInbound(HealthSurvey survey, int nodeId, List<BadLink> links)
+    {
+        if (!survey.Vitals.ContainsKey(nodeId) || links.Exists(link => link.From == nodeId)) return false;
+        IEnumerable<int> probers = links[0].Link.Kind == (sbyte)LinkKind.Controller
+            ? survey.Vitals.Keys.Where(id => id != nodeId && survey.IsActiveBroker(id))
+            : survey.ProbersOf(nodeId);
+        return !probers.Except(links.Select(static link => link.From)).Any();
+    }
 
     private static string DescribeBroken(int culprit, List<BadLink> links) =>
         Invariant($"The network between node {culprit} and {NamePeers(culprit, links)} is broken: ")
@@ -198,14 +202,14 @@ internal static class LinkSymptoms
     public static string NameNodes(IEnumerable<int> ids)
     {
         int[] sorted = [.. ids.Distinct().Order()];
+        if (sorted.Length > MaxNamedNodes)
+            return Invariant($"nodes {string.Join(", ", sorted[..MaxNamedNodes])} and {sorted.Length - MaxNamedNodes} more");
         return sorted is [int only] ? Invariant($"node {only}") : $"nodes {string.Join(", ", sorted)}";
     }
 
     private sealed record BadLink(int From, NodeVitalsLink Link, bool IsConfirmed)
     {
         public int To => Link.NodeId;
-
-        public bool Touches(int nodeId) => From == nodeId || To == nodeId;
 
         public int OtherEnd(int nodeId) => From == nodeId ? To : From;
     }

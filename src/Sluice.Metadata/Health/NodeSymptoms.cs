@@ -37,6 +37,7 @@ internal static class NodeSymptoms
                where disk.WriteLatencyMs >= 0
                select (vitals.NodeId, disk),
         ];
+        HashSet<(int NodeId, Impact Impact)> suspects = [];
         foreach ((int nodeId, NodeVitalsDisk disk) in slowestOfEach)
         {
             if (disk.WriteLatencyMs < HealthLimits.SlowWriteMs) continue;
@@ -56,8 +57,11 @@ internal static class NodeSymptoms
             found.Add(slow);
 
             // A peer that is nearly as slow is suspected, so that neither is demoted.
-            found.AddRange(peers.Where(peer => !IsFarLonger(disk.WriteLatencyMs, peer.Disk.WriteLatencyMs))
-                .Select(peer => slow with { NodeId = peer.NodeId, IsConfirmed = false }));
+            foreach ((int peerId, NodeVitalsDisk peerDisk) in peers)
+            {
+                bool isNearlyAsSlow = !IsFarLonger(disk.WriteLatencyMs, peerDisk.WriteLatencyMs);
+                if (isNearlyAsSlow && suspects.Add((peerId, impact))) found.Add(slow with { NodeId = peerId, IsConfirmed = false });
+            }
         }
     }
 
@@ -112,6 +116,13 @@ internal static class NodeSymptoms
             _ => "A flush of",
         };
         Impact impact = stopsProducers ? Impact.Stops : kind is IoKind.Read or IoKind.Metadata ? Impact.Degrades : Impact.Threatens;
+        if (disk.IsComputing)
+        {
+            string thread = kind == IoKind.Metadata ? "The metadata thread" : "A storage thread";
+            return new Diagnosis(
+                nodeId, Sickness.NodeStalled, impact, IsConfirmed: disk.UnfinishedMs >= stallMs,
+                Invariant($"{thread} of node {nodeId} has spent {Seconds(disk.UnfinishedMs)} of CPU time on one task, and is not done."));
+        }
         return new Diagnosis(
             nodeId, Sickness.DiskStalled, impact, IsConfirmed: disk.UnfinishedMs >= stallMs,
             Invariant($"{what} {disk.Path} on node {nodeId} has not finished for {Seconds(disk.UnfinishedMs)}."));

@@ -12,35 +12,45 @@ internal static class ReplicationSymptoms
 {
     public static void Add(HealthSurvey survey, List<Diagnosis> found)
     {
-        List<Stall> stalls = [];
-        foreach ((int follower, NodeVitalsLink link) in survey.LinksOf(LinkKind.Fetch))
-        {
-            bool isExplained = found.Exists(known => (known.NodeId == follower || known.NodeId == link.NodeId) && DelaysFetches(known));
-            if (!isExplained && Examine(survey, follower, link) is { } stall) stalls.Add(stall);
-        }
+        HashSet<int> explained = [.. found.Where(DelaysFetches).Select(static known => known.NodeId)];
+        (int From, NodeVitalsLink Link)[] overdue =
+        [
+            .. from fetch in survey.LinksOf(LinkKind.Fetch)
+               where !explained.Contains(fetch.From) && !explained.Contains(fetch.Link.NodeId)
+               where IsEvidence(survey, fetch.From, fetch.Link)
+               select fetch,
+        ];
+        if (overdue.Length == 0) return;
 
-        while (stalls.Count > 0)
+        Dictionary<int, Dictionary<int, Roles>> roles = FindRoles(survey.Image.Topics, overdue);
+        IEnumerable<Stall> stalls =
+            overdue.Select(fetch => Examine(survey, fetch.From, fetch.Link, roles[fetch.Link.NodeId][fetch.From])).OfType<Stall>();
+        var accusations = new Accusations<Stall>(stalls, static stall => (stall.Follower, stall.Leader));
+        while (!accusations.IsEmpty)
         {
-            int culprit = ChooseCulprit(survey, stalls);
-            List<Stall> explained = stalls.FindAll(stall => stall.Touches(culprit));
-            stalls.RemoveAll(stall => stall.Touches(culprit));
-            found.Add(Diagnose(culprit, explained));
+            int culprit = ChooseCulprit(survey, accusations);
+            found.Add(Diagnose(culprit, accusations.Take(culprit)));
         }
     }
 
     private static bool DelaysFetches(Diagnosis diagnosis) =>
         diagnosis.Impact == Impact.Stops || diagnosis is { IsConfirmed: true, Sickness: Sickness.LinkLossy or Sickness.DiskSlow };
 
-    /// <summary>Returns null if the overdue fetch is not even suspicious.</summary>
-    private static Stall? Examine(HealthSurvey survey, int follower, NodeVitalsLink link)
+    private static bool IsEvidence(HealthSurvey survey, int follower, NodeVitalsLink link)
     {
-        if (link.SilentMs < HealthLimits.SuspectMs || !survey.IsActiveBroker(follower) || !survey.IsActiveBroker(link.NodeId)) return null;
+        if (link.SilentMs < HealthLimits.SuspectMs || !survey.IsActiveBroker(follower) || !survey.IsActiveBroker(link.NodeId)) return false;
+        if (survey.MayWaitInBacklog(link.NodeId, link) || survey.MayWaitInBacklog(follower, link)) return false;
 
         // The fetch may wait for that read, which has a rule of its own.
-        NodeVitals? leader = survey.Vitals.GetValueOrDefault(link.NodeId);
-        if (leader is null || leader.Disks.Exists(static disk => disk is { IoKind: (sbyte)IoKind.Read, UnfinishedMs: > 0 })) return null;
+        return survey.Vitals.TryGetValue(link.NodeId, out NodeVitals? leader)
+            && !leader.Disks.Exists(static disk => disk is { IoKind: (sbyte)IoKind.Read, UnfinishedMs: > 0 });
+    }
 
-        (bool isInSync, bool isCatchingUp) = FindRoles(survey.Image.Topics, follower, link.NodeId);
+    /// <summary>Returns null if the overdue fetch is not even suspicious.</summary>
+    private static Stall? Examine(HealthSurvey survey, int follower, NodeVitalsLink link, Roles roles)
+    {
+        NodeVitals leader = survey.Vitals[link.NodeId];
+        (bool isInSync, bool isCatchingUp) = (roles.IsInSync, roles.IsCatchingUp);
         if (!isInSync && !isCatchingUp) return null;
 
         // A demoted follower has left the ISRs, and must not return while it can't copy.
@@ -52,30 +62,39 @@ internal static class ReplicationSymptoms
         return new Stall(follower, link, isInSync || isDemoted ? Impact.Stops : Impact.None, IsConfirmed: link.SilentMs >= limitMs);
     }
 
-    /// <summary>Returns whether the follower is in any ISR of this leader, and whether it is missing in any.</summary>
-    private static (bool IsInSync, bool IsCatchingUp) FindRoles(TopicsImage topics, int follower, int leader)
+    /// <summary>Returns the roles by leader and follower. One pass over the partitions serves all fetches.</summary>
+    private static Dictionary<int, Dictionary<int, Roles>> FindRoles(TopicsImage topics, (int From, NodeVitalsLink Link)[] fetches)
     {
-        (bool isInSync, bool isCatchingUp) = (false, false);
+        Dictionary<int, Dictionary<int, Roles>> byLeader = [];
+        foreach ((int follower, NodeVitalsLink link) in fetches)
+        {
+            byLeader.TryAdd(link.NodeId, []);
+            byLeader[link.NodeId].TryAdd(follower, new Roles());
+        }
+
         foreach (TopicImage topic in topics.ByName.Values)
         {
             foreach (PartitionImage partition in topic.Partitions)
             {
-                if (partition.Leader != leader || !partition.Replicas.Contains(follower)) continue;
-                if (partition.Isr.Contains(follower)) isInSync = true;
-                else isCatchingUp = true;
+                if (!byLeader.TryGetValue(partition.Leader, out Dictionary<int, Roles>? followers)) continue;
+                foreach (int replica in partition.Replicas)
+                {
+                    if (!followers.TryGetValue(replica, out Roles? roles)) continue;
+                    if (partition.Isr.Contains(replica)) roles.IsInSync = true;
+                    else roles.IsCatchingUp = true;
+                }
             }
         }
-        return (isInSync, isCatchingUp);
+        return byLeader;
     }
 
     /// <summary>A leader at fault would stall its other followers too. So one stall alone accuses the follower.</summary>
-    private static int ChooseCulprit(HealthSurvey survey, List<Stall> stalls) =>
-        stalls.SelectMany(static stall => new[] { stall.Follower, stall.Leader }).Distinct()
-            .OrderByDescending(id => stalls.Where(stall => stall.Touches(id)).Select(stall => stall.OtherEnd(id)).Distinct().Count())
-            .ThenByDescending(survey.CountLockouts)
+    private static int ChooseCulprit(HealthSurvey survey, Accusations<Stall> stalls) =>
+        stalls.FindMostAccused()
+            .OrderByDescending(survey.CountLockouts)
             .ThenByDescending(survey.Demoted.Contains)
-            .ThenByDescending(id => stalls.Exists(stall => stall.Leader == id && survey.IsFull(stall.Link)))
-            .ThenByDescending(id => stalls.Exists(stall => stall.Follower == id))
+            .ThenByDescending(id => stalls.Against(id).Exists(stall => stall.Leader == id && survey.IsFull(stall.Link)))
+            .ThenByDescending(id => stalls.Against(id).Exists(stall => stall.Follower == id))
             .ThenBy(id => id == survey.ActiveController)
             .ThenByDescending(static id => id)
             .First();
@@ -93,11 +112,17 @@ internal static class ReplicationSymptoms
         };
     }
 
+    /// <summary>Whether a follower is in any ISR of a leader, and whether it is missing in any.</summary>
+    private sealed class Roles
+    {
+        public bool IsInSync { get; set; }
+
+        public bool IsCatchingUp { get; set; }
+    }
+
     private sealed record Stall(int Follower, NodeVitalsLink Link, Impact Impact, bool IsConfirmed)
     {
         public int Leader => Link.NodeId;
-
-        public bool Touches(int nodeId) => Follower == nodeId || Leader == nodeId;
 
         public int OtherEnd(int nodeId) => Follower == nodeId ? Leader : Follower;
     }

@@ -1,12 +1,12 @@
 namespace Sluice.Metadata.Health;
 
-/// <summary>What is wrong with a node.</summary>
+/// <summary>What is wrong with a node. Nodes tell one another the numbers, so new members go at the end.</summary>
 internal enum Sickness
 {
     DiskStalled,
     DiskSlow,
 
-    /// <summary>A processor loop doesn't respond, and no I/O explains that.</summary>
+    /// <summary>A thread is stuck, and no I/O explains that.</summary>
     NodeStalled,
 
     /// <summary>The whole process stands still again and again, each time too briefly for a stall.</summary>

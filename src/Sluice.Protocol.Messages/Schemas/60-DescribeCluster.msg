@@ -54,3 +54,12 @@ response DescribeCluster key 60 v0-2 flexible v0+
     IsDemoted       bool
     Vitals          bytes?  =null
     IsOtherCluster  bool    v0+ tag10120
+    Diagnoses       []Diagnosis?  v0+ tag10160 =null  # only from the active controller of a cluster with several probe groups
+      NodeId       int32
+      Sickness     int8
+      Impact       int8
+      IsConfirmed  bool
+      Cause        string
+      LoginError   string?  =null
+      Peers        []int32
+    HasYoungLockout  bool   v0+ tag10161  # only from a controller: all links should try a new connection

@@ -17,6 +17,7 @@ data NodeVitals v0 flexible v0+
     UnfinishedMs         int32
     WriteLatencyMs       int32  =-1  # -1 if there were too few writes
     WriteBytesPerSecond  int64
+    IsComputing          bool   v0+ tag0  # the thread does not wait for the disk, and UnfinishedMs is its CPU time
   Links              []Link  # a good link for brokers or controllers is left out, unless it leads to a new broker
     NodeId       int32
     Kind         int8
@@ -37,3 +38,4 @@ data NodeVitals v0 flexible v0+
     ExpiresAtMs  int64
   ControllerRack     string  v0+ tag10101  # only of a dedicated controller, whose registration has no rack
   ClusterId          string  v0+ tag10120  # empty from release 0.3.0
+  HasBacklog         bool    v0+ tag10160  # a processor loop works, but has recently kept requests waiting for a tick or more

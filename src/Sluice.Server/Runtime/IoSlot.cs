@@ -1,3 +1,4 @@
+using Sluice.Base.Lanes;
 using Sluice.Metadata.Health;
 using Sluice.Storage.Logs;
 
@@ -7,7 +8,7 @@ namespace Sluice.Server.Runtime;
 /// Shows what one lane does on a disk. Only that lane writes to it, without a lock and without reading a clock. The vitals lane reads it
 /// once a tick: if it finds the same operation again, that operation is unfinished.
 /// </summary>
-internal sealed class IoSlot
+internal sealed class IoSlot(Lane lane)
 {
     private volatile LogDirectory? _directory;
     private volatile IoKind _kind;
@@ -20,6 +21,9 @@ internal sealed class IoSlot
     public LogDirectory? Directory => _directory;
 
     public IoKind Kind => _kind;
+
+    /// <inheritdoc cref="Lane.CpuNs"/>
+    public long CpuNs => lane.CpuNs;
 
     /// <summary>Changes whenever an operation begins or gets on.</summary>
     public long Progress => Volatile.Read(ref _progress);

@@ -16,7 +16,7 @@ internal sealed class IoWatch
 
     private IoSlot Add(Lane lane)
     {
-        var slot = new IoSlot();
+        var slot = new IoSlot(lane);
         lane.IoSlot = slot;
         lock (_gate) _slots = [.. _slots, slot];
         return slot;

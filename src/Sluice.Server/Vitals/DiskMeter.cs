@@ -33,9 +33,17 @@ internal sealed class DiskMeter(IoWatch watch)
     {
         (IoKind kind, long progress) = (slot.Kind, slot.Progress);
         bool isUnfinished = kind != IoKind.None && progress == state.Progress;
-        state.UnfinishedMs = isUnfinished ? Math.Min(state.UnfinishedMs, int.MaxValue - HealthLimits.TickMs) + HealthLimits.TickMs : 0;
         state.Progress = progress;
-        if (isUnfinished) disk.OnUnfinished(kind, state.UnfinishedMs);
+        if (isUnfinished)
+        {
+            state.Stall.CountTick(slot.CpuNs, hasFinishedOtherWork: false);
+            disk.OnUnfinished(kind, state.Stall.StalledMs, state.Stall.IsComputing);
+        }
+        else
+        {
+            // Reading the CPU time is a system call, which an idle lane is not worth.
+            state.Stall.Reset(kind == IoKind.None ? -1 : slot.CpuNs);
+        }
 
         (long count, long nanoseconds, long bytes) = slot.Writes;
         disk.OnWritten(count - state.Writes.Count, nanoseconds - state.Writes.Nanoseconds, bytes - state.Writes.Bytes);
@@ -56,7 +64,7 @@ internal sealed class DiskMeter(IoWatch watch)
     {
         public long Progress { get; set; }
 
-        public int UnfinishedMs { get; set; }
+        public StallClock Stall { get; } = new();
 
         public (long Count, long Nanoseconds, long Bytes) Writes { get; set; }
     }
@@ -69,6 +77,7 @@ internal sealed class DiskMeter(IoWatch watch)
         private int _unfinishedWriteMs;
         private IoKind _kind;
         private int _unfinishedMs;
+        private bool _isComputing;
 
         public LogDirectory Directory => directory;
 
@@ -76,7 +85,7 @@ internal sealed class DiskMeter(IoWatch watch)
         {
             _current = (_current + 1) % WindowTicks;
             _ticks[_current] = default;
-            (_kind, _unfinishedMs, _unfinishedWriteMs) = (IoKind.None, 0, WriteLatency.None);
+            (_kind, _unfinishedMs, _isComputing, _unfinishedWriteMs) = (IoKind.None, 0, false, WriteLatency.None);
         }
 
         public void EndTick()
@@ -86,10 +95,11 @@ internal sealed class DiskMeter(IoWatch watch)
         }
 
         /// <summary>Keeps the operation that is most overdue. A write that hangs behind a long flush matters more than the flush.</summary>
-        public void OnUnfinished(IoKind kind, int unfinishedMs)
+        public void OnUnfinished(IoKind kind, int unfinishedMs, bool isComputing)
         {
             bool isWorse = (double)unfinishedMs / HealthLimits.StallMsOf(kind) > (double)_unfinishedMs / HealthLimits.StallMsOf(_kind);
-            if (isWorse) (_kind, _unfinishedMs) = (kind, unfinishedMs);
+            if (isWorse) (_kind, _unfinishedMs, _isComputing) = (kind, unfinishedMs, isComputing);
+            if (isComputing) return;
             if (kind is IoKind.Write or IoKind.FlushBeforeAck) _unfinishedWriteMs = Math.Max(_unfinishedWriteMs, unfinishedMs);
         }
 
@@ -104,6 +114,7 @@ internal sealed class DiskMeter(IoWatch watch)
             Path = directory.Path,
             IoKind = (sbyte)_kind,
             UnfinishedMs = _unfinishedMs,
+            IsComputing = _isComputing,
             WriteLatencyMs = _latency.Milliseconds,
             WriteBytesPerSecond = _ticks.Sum(static tick => tick.Bytes) * 1000 / (WindowTicks * HealthLimits.TickMs),
         };

@@ -57,10 +57,13 @@ internal sealed class ExchangeLink(
     public bool IsAbsent { get; private set; }
 
     /// <summary>True if the peer's metadata has this node as a fenced broker.</summary>
-    public bool SaysFenced { get; private set; }
+    public bool SaysFenced => LastAnswer is { IsFenced: true };
 
     /// <summary>True if the peer's metadata has this node as a demoted or drained broker.</summary>
-    public bool SaysDemoted { get; private set; }
+    public bool SaysDemoted => LastAnswer is { IsDemoted: true };
+
+    /// <summary>The peer's last response, or null if it has given none.</summary>
+    public DescribeClusterResponseProbe? LastAnswer { get; private set; }
 
     /// <summary>For how many ticks this node has lacked metadata that the peer has.</summary>
     public int BehindTicks { get; private set; }
@@ -209,7 +212,7 @@ internal sealed class ExchangeLink(
 
         // This node may have been paused while the response waited for it.
         if (roundTripMs < HealthLimits.StallMs) ClockLeadMs = response.Probe.WallClockMs - lane.Now.Milliseconds;
-        (SaysFenced, SaysDemoted) = (response.Probe.IsFenced, response.Probe.IsDemoted);
+        LastAnswer = response.Probe;
         _latest = (sentAt, response.Probe.MetadataOffset);
         _oldestUnapplied ??= _latest;
         onProbed(response.Probe.Vitals ?? []);

@@ -34,7 +34,7 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
 
     private int NodeId => services.Settings.NodeId;
 
-    /// <summary>Called for each tick and each response to a probe.</summary>
+    /// <summary>Called for each tick and each response to a probe. It looks only at the voters and the group.</summary>
     public void Check(Instant now)
     {
         BrokerView view = services.View.Current;
@@ -49,13 +49,13 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
 
         // A leader that is about to lose its roles would acknowledge records that its successor never gets.
         bool isLeaving = brokers.Count > 0 && (IsSuspected || view.Demoted.Contains(NodeId));
-        Instant leaseEnd = isLeaving ? default : LeaseRules.FindLeaseEnd(voters, brokers);
+        Instant leaseEnd = isLeaving ? default : LeaseRules.FindLeaseEnd(voters, brokers, areAllBrokers: links.ReachAllBrokers);
         services.Standing.SetLeaseEnd(isOn ? leaseEnd : Instant.Never);
 
         bool knowsDemotion = view.Demoted.Contains(NodeId);
         IsToldReplaced =
             links.Exchanges.Any(link => link.BehindTicks >= StaleTicks && (link.SaysFenced || (link.SaysDemoted && !knowsDemotion)));
-        IsIsolated = LeaseRules.IsIsolated(voters, brokers, id => FindPartners(view.Image.Topics).Contains(id));
+        IsIsolated = LeaseRules.IsIsolated(voters, brokers, id => MayTakeOver(id, view.Image.Topics));
         Refusal = isOn && (IsIsolated || IsToldReplaced) ? NodeFinding.OfRefusal(NodeId, IsIsolated) : null;
         services.Standing.IsRefusingClients = Refusal is not null;
 
@@ -81,6 +81,13 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
 
     private List<PeerContact> ContactsOf(LinkKind kind) =>
         [.. links.Exchanges.Where(link => link.Target.Kind == kind).Select(static link => link.Contact)];
+
+    /// <summary>A silent member of the group also stands for the brokers that this one doesn't probe.</summary>
+    private bool MayTakeOver(int silentId, TopicsImage topics)
+    {
+        HashSet<int> partners = FindPartners(topics);
+        return links.ReachAllBrokers ? partners.Contains(silentId) : partners.Any(id => id != NodeId);
+    }
 
     /// <summary>Returns the brokers that have a replica of any partition of this broker.</summary>
     private HashSet<int> FindPartners(TopicsImage topics)

@@ -7,7 +7,7 @@ using Sluice.Server.Settings;
 
 namespace Sluice.Server.Vitals;
 
-/// <summary>Chooses the ports that a node probes.</summary>
+/// <summary>Chooses the ports that a node always probes: those of the voters, and of the brokers in its group.</summary>
 internal static class LinkTargets
 {
     /// <summary>Each probe of a port for clients is a new connection, so only this many brokers probe each of them.</summary>
@@ -25,8 +25,8 @@ internal static class LinkTargets
 
         // A node that is only a controller has no credentials for the brokers, and may be in another network.
         if (settings.Roles == ProcessRoles.Controller) return targets;
-        IEnumerable<BrokerImage> successorsFirst = image.Cluster.Brokers.Values
-            .Where(broker => broker.Id != settings.NodeId).OrderBy(broker => broker.Id < settings.NodeId);
+        IEnumerable<BrokerImage> successorsFirst =
+            ProbeGroups.Of(image.Cluster).PeersOf(settings.NodeId).OrderBy(broker => broker.Id < settings.NodeId);
         int activeBrokers = 0;
         foreach (BrokerImage broker in successorsFirst)
         {
@@ -38,14 +38,15 @@ internal static class LinkTargets
         return targets;
     }
 
+    /// <summary>Returns the port on which a broker serves other brokers, or null if it lacks that listener.</summary>
+    public static LinkTarget? FindBrokerPort(BrokerImage broker, string interBrokerName) => broker.Endpoint(interBrokerName) is { } port
+        ? new(broker.Id, LinkKind.Broker, port.Name, port.Host, port.Port) { Epoch = broker.Epoch, IsConnectOnly = broker.Fenced }
+        : null;
+
     private static void AddPorts(BrokerImage broker, string interBrokerName, bool withClientPorts, List<LinkTarget> targets)
     {
-        if (broker.Endpoint(interBrokerName) is not { } forBrokers) return;
-        targets.Add(new LinkTarget(broker.Id, LinkKind.Broker, forBrokers.Name, forBrokers.Host, forBrokers.Port)
-        {
-            Epoch = broker.Epoch,
-            IsConnectOnly = broker.Fenced,
-        });
+        if (FindBrokerPort(broker, interBrokerName) is not { } forBrokers) return;
+        targets.Add(forBrokers);
         foreach (EndpointImage endpoint in broker.Endpoints)
         {
             // In a container, the "localhost" that is advertised to clients is the prober itself.

@@ -49,13 +49,13 @@ internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadO
             PauseMs = Math.Max(0, _tickDelay.Milliseconds),
             StalledLane = slowest?.StalledMs > 0 ? slowest.Lane.Name : "",
             StalledLaneMs = slowest?.StalledMs ?? 0,
+            HasBacklog = loops.Any(static loop => loop.HasBacklog),
             FullListeners = FindFullListeners(lane.Now),
             MinInSyncReplicas = loops.Count == 0 ? 0 : services.View.Current.TopicSettings.Layers.Int("min.insync.replicas"),
         };
         _disks.Describe(vitals);
         links.Describe(image, vitals);
-        if (_metadata.StalledMs > 0)
-            vitals.Disks.Add(new() { Path = services.MetadataPath, IoKind = (sbyte)IoKind.Metadata, UnfinishedMs = _metadata.StalledMs });
+        if (_metadata.IsBehind) vitals.Disks.Add(DescribeMetadataLane());
         return vitals;
     }
 
@@ -78,6 +78,15 @@ internal sealed class OwnVitals(VitalsServices services, PeerLinks links, IReadO
         if (leadsMs.Length > 1 || !hasPeers) standing.EarliestLeadMs = hasPeers ? leadsMs.Min() : null;
         return standing.AgreedLeadMs is { } agreedMs && !ClockVote.Agree(ownLeadMs, agreedMs) ? ownLeadMs - agreedMs : 0;
     }
+
+    /// <summary>This keeps the broker's session alive, also while the lane is only too busy for heartbeats.</summary>
+    private NodeVitalsDisk DescribeMetadataLane() => new()
+    {
+        Path = services.MetadataPath,
+        IoKind = (sbyte)IoKind.Metadata,
+        UnfinishedMs = _metadata.StalledMs,
+        IsComputing = _metadata.IsComputing,
+    };
 
     /// <summary>A listener counts as full until the probes have had time to get through again.</summary>
     private List<string> FindFullListeners(Instant now)

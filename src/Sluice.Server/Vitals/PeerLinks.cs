@@ -7,7 +7,7 @@ using Sluice.Server.Network;
 
 namespace Sluice.Server.Vitals;
 
-/// <summary>The links of a node to its peers. They follow the metadata. Owned by the vitals lane.</summary>
+/// <summary>The links of a node to the voters and to its group. They follow the metadata. Owned by the vitals lane.</summary>
 internal sealed class PeerLinks(VitalsServices services, Lane lane, Func<byte[]> ownVitals, Action<byte[]> onProbed)
 {
     private const int RequestTimeoutMs = 5_000;
@@ -22,7 +22,17 @@ internal sealed class PeerLinks(VitalsServices services, Lane lane, Func<byte[]>
 
     public IReadOnlyList<Link> All => _links;
 
-    public IEnumerable<ExchangeLink> Exchanges => _links.OfType<ExchangeLink>();
+    public IReadOnlyList<ExchangeLink> Exchanges { get; private set; } = [];
+
+    /// <summary>False if the cluster has brokers outside this node's group.</summary>
+    public bool ReachAllBrokers { get; private set; } = true;
+
+    public ExchangeLink? Find(int nodeId, LinkKind kind) =>
+        Exchanges.FirstOrDefault(link => link.Target.NodeId == nodeId && link.Target.Kind == kind);
+
+    /// <summary>Creates a link, which the caller must drive and close.</summary>
+    public ExchangeLink CreateExchange(LinkTarget target) =>
+        new(target, () => Connect(target), lane, ownVitals, onProbed, services.Settings.NodeId);
 
     /// <summary>Opens and closes links, so that they lead to the peers that this metadata names.</summary>
     public void Follow(MetadataImage image, VoterSet voters)
@@ -35,6 +45,8 @@ internal sealed class PeerLinks(VitalsServices services, Lane lane, Func<byte[]>
         foreach (Link link in _links.Where(static link => link.WasReached)) _reached[KeyOf(link.Target)] = link.Target.Address;
         _links = [.. LinkTargets.Choose(services.Settings, image, voters).Distinct()
             .Select(target => former.Remove(target, out Link? kept) ? kept : Open(target))];
+        Exchanges = [.. _links.OfType<ExchangeLink>()];
+        ReachAllBrokers = !ProbeGroups.Of(image.Cluster).AreSeveral;
         foreach (Link link in former.Values) link.Close();
         foreach (var gone in _reached.Keys.Where(key => image.Cluster.Broker(key.NodeId) is null).ToArray()) _reached.Remove(gone);
     }
@@ -63,6 +75,7 @@ internal sealed class PeerLinks(VitalsServices services, Lane lane, Func<byte[]>
     {
         foreach (Link link in _links) link.Close();
         _links = [];
+        Exchanges = [];
     }
 
     private static (int, string) KeyOf(LinkTarget target) => (target.NodeId, target.Listener);
@@ -71,7 +84,7 @@ internal sealed class PeerLinks(VitalsServices services, Lane lane, Func<byte[]>
     {
         Link link = target.IsConnectOnly
             ? new ConnectLink(target, services.Transport, lane, () => _followed!.Value.Cluster.IsActive(target.NodeId))
-            : new ExchangeLink(target, () => Connect(target), lane, ownVitals, onProbed, services.Settings.NodeId);
+            : CreateExchange(target);
         link.WasReached = _reached.GetValueOrDefault(KeyOf(target)) == target.Address;
         return link;
     }

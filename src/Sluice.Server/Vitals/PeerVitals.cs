@@ -39,6 +39,10 @@ internal sealed class PeerVitals
         .Where(latest => _tick - latest.Tick < FreshTicks)
         .ToImmutableSortedDictionary(static latest => latest.Vitals.NodeId, static latest => latest.Vitals);
 
+    /// <summary>Returns the peers whose vitals have ceased to arrive.</summary>
+    public HashSet<int> ListUnheard() =>
+        [.. from latest in _latest where (_tick - latest.Value.Tick) * HealthLimits.TickMs >= HealthLimits.SuspectMs select latest.Key];
+
     /// <summary>A controller that is down keeps the rack that it has named last.</summary>
     public (int NodeId, string Rack)[] ListControllerRacks() =>
     [

@@ -20,6 +20,7 @@ internal sealed class VitalsMonitor : ILaneOwner
 {
     private readonly VitalsServices _services;
     private readonly PeerLinks _links;
+    private readonly ExtraLinks _extras;
     private readonly PeerVitals _peers = new();
     private readonly FetchMeter _fetches;
     private readonly FindingsLog _log;
@@ -30,6 +31,8 @@ internal sealed class VitalsMonitor : ILaneOwner
     private OwnVitals? _own;
     private LeaderGuard? _guard;
     private Instant _tickDue;
+    private volatile List<DescribeClusterResponseDiagnosis>? _sharedDiagnoses;
+    private volatile bool _hasYoungLockout;
     private volatile byte[] _encoded = [];
     private volatile (int NodeId, string Rack)[] _controllerRacks = [];
 
@@ -38,7 +41,8 @@ internal sealed class VitalsMonitor : ILaneOwner
         _services = services;
         Lane = services.Scheduler.Create(new LaneSettings("vitals"), this, services.Transport, fault);
         _links = new PeerLinks(services, Lane, () => _encoded, OnProbed);
-        _fetches = new FetchMeter(services.Fetches, _links, _peers);
+        _extras = new ExtraLinks(_links, services.Settings.NodeId, services.Settings.Listeners.InterBrokerName);
+        _fetches = new FetchMeter(services.Fetches, _links, _extras, _peers);
         _log = new FindingsLog(services.Log);
         _timer = new ActionTimer(Tick);
         Certificates = new CertificateMeter(services);
@@ -73,12 +77,13 @@ internal sealed class VitalsMonitor : ILaneOwner
     {
         lane.Disarm(_timer);
         _links.Close();
+        _extras.Close();
         _services.Scheduler.Stop(lane);
         onStopped();
     });
 
     /// <summary>Takes the vitals in a peer's probe, and returns the response, or null if they can't be read. For any lane.</summary>
-    public DescribeClusterResponseProbe? Answer(byte[] probe)
+    public DescribeClusterResponseProbe? Answer(byte[] probe, bool isToController)
     {
         if (VitalsCodec.Decode(probe) is not { } vitals) return null;
 
@@ -99,6 +104,8 @@ internal sealed class VitalsMonitor : ILaneOwner
             IsFenced = image.Cluster.Broker(vitals.NodeId) is { Fenced: true },
             IsDemoted = DemotedBrokers.Of(image.Configs).Contains(vitals.NodeId),
             Vitals = _encoded,
+            Diagnoses = isToController ? _sharedDiagnoses : null,
+            HasYoungLockout = isToController && _hasYoungLockout,
         };
     }
 
@@ -113,26 +120,29 @@ internal sealed class VitalsMonitor : ILaneOwner
         MetadataImage image = _services.Metadata.Image;
 
         foreach (Link link in _links.All) link.Measure();
+        _extras.Measure();
         _links.Follow(image, _services.Metadata.Voters);
+        bool isActiveController = _services.Metadata.LeaderId == _services.Settings.NodeId;
+        HashSet<int> unheard = isActiveController ? _peers.ListUnheard() : [];
+        _extras.Follow(image.Cluster, _fetches.Measure(), unheard);
         _services.Standing.IsControllerOlder =
             _links.Exchanges.Any(link => link.IsUnsupported && link.Target.NodeId == _services.Metadata.LeaderId);
         NodeVitals own = _own!.Measure(image, delayMs, lane);
-        _fetches.Measure(own);
+        _extras.Describe(own);
+        _fetches.Describe(own);
         long agreedMs = _services.Standing.AgreedTimeMs(lane.Now, lane.NowMs);
         own.Certificates = Certificates.FindExpiring(agreedMs);
         _encoded = VitalsCodec.Encode(own);
         foreach (Link link in _links.All) link.Probe();
+        _extras.Probe();
 
         _peers.EndTick(image, _services.Metadata.Voters);
         _peers.Add(own, image, _services.Metadata.Voters);
         _controllerRacks = _peers.ListControllerRacks();
-        HealthVerdict verdict = HealthVerdict.Judge(Survey(image));
-        _blamedForLinks = verdict.BlamedForLinks;
-        bool hasYoungLockout = verdict.Survey.HasYoungLockout;
-        foreach (ExchangeLink link in _links.Exchanges) link.IsRenewalUrgent = hasYoungLockout;
+        HealthVerdict verdict = Judge(image, isActiveController);
         _guard?.IsSuspected = verdict.Stopping.Contains(own.NodeId);
         _guard?.Check(lane.Now);
-        if (verdict.Survey.ActiveController == own.NodeId) _services.Metadata.Tasks.Demotions.Submit(verdict);
+        if (isActiveController) _services.Metadata.Tasks.Demotions.Submit(verdict);
         Publish(verdict, lane.Now, agreedMs);
     }
 
@@ -150,14 +160,34 @@ internal sealed class VitalsMonitor : ILaneOwner
         if (vitals.NodeId != _services.Settings.NodeId) _peers.Add(vitals, _services.Metadata.Image, _services.Metadata.Voters);
     }
 
-    private HealthSurvey Survey(MetadataImage image)
+    private HealthVerdict Judge(MetadataImage image, bool isActiveController)
     {
+        ExchangeLink? toController = _links.Find(_services.Metadata.LeaderId, LinkKind.Controller);
+        DescribeClusterResponseProbe? told = toController is { HasAnswered: true, IsUnsupported: false, SilentMs: < HealthLimits.StallMs }
+            ? toController.LastAnswer
+            : null;
+        List<Diagnosis>? shared = told?.Diagnoses is { } described ? SharedDiagnoses.Read(described) : null;
+
+        HealthVerdict verdict = HealthVerdict.Judge(Survey(image, shared));
+        _blamedForLinks = verdict.BlamedForLinks;
+        _sharedDiagnoses = isActiveController && verdict.Survey.Groups.AreSeveral ? SharedDiagnoses.Describe(verdict) : null;
+        _hasYoungLockout = verdict.Survey.HasYoungLockout;
+        foreach (ExchangeLink link in _links.Exchanges) link.IsRenewalUrgent = _hasYoungLockout || told is { HasYoungLockout: true };
+        return verdict;
+    }
+
+    private HealthSurvey Survey(MetadataImage image, List<Diagnosis>? shared)
+    {
+        // All nodes probe the voters, so a voter has the evidence to judge the whole cluster while no controller does.
+        bool judgesAll = shared is null && _services.Metadata.Voters.Find(_services.Settings.NodeId) is not null;
         DemotedBrokers demoted = _services.Standing.InForce(DemotedBrokers.Of(image.Configs));
         return new HealthSurvey
         {
             Image = image,
             Vitals = _peers.ListFresh(),
             Demoted = _guard is { IsToldReplaced: true } ? demoted.WithSick(_services.Settings.NodeId) : demoted,
+            OnlyGroupOf = judgesAll ? null : _services.Settings.NodeId,
+            Shared = shared,
             BlamedForLinks = _blamedForLinks,
             ActiveController = _services.Metadata.LeaderId,
             DoAllNodesReport = _peers.HaveAllBrokersReported(image) && !_links.Exchanges.Any(static link => link.IsUnsupported),

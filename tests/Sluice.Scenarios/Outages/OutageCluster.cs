@@ -9,6 +9,7 @@ namespace Sluice.Scenarios.Outages;
 internal sealed class OutageCluster : ProcessCluster
 {
     private const int SeparateControllers = 3;
+    private const int MaxCombinedNodes = 5;
     private const short MetadataVersion = 8;
     private const string DemotedSetting = "sluice.demotion.brokers";
 
@@ -52,7 +53,7 @@ internal sealed class OutageCluster : ProcessCluster
         IEnumerable<OutageNode> nodes = ids.Select(id => new OutageNode(id, program, folder, library)
         {
             IsBroker = id <= options.Brokers,
-            IsController = id > options.Brokers || !options.HasSeparateControllers,
+            IsController = options.HasSeparateControllers ? id > options.Brokers : id <= MaxCombinedNodes,
         });
         return new OutageCluster(options, folder, library, [.. nodes]);
     }

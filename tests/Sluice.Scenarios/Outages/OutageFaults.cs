@@ -110,7 +110,7 @@ internal static class OutageFaults
     {
         const string Topic = "after-the-new-node";
         bool isRegistered = (await cluster.Admin.DescribeClusterAsync()).Brokers.Any(broker => broker.Id == added.Id);
-        await cluster.Admin.CreateTopicAsync(Topic, partitions: 12);
+        await cluster.Admin.CreateTopicAsync(Topic, partitions: 4 * cluster.Options.Brokers);
         int replicas = 0;
         await cluster.WaitUntilAsync("the new topic is known", async () =>
         {

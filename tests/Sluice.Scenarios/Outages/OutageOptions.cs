@@ -4,6 +4,7 @@ namespace Sluice.Scenarios.Outages;
 internal sealed class OutageOptions
 {
     private const int HealthyDelayMs = 40;
+    private const int MaxBrokers = 24;
 
     private static readonly string[] KnownFlags =
         ["--tls", "--separate-controllers", "--kafka", "--controller", "--java", "--whole", "--overload", "--one-directory", "--keep"];
@@ -55,7 +56,7 @@ internal sealed class OutageOptions
         var options = new OutageOptions();
         options._flags.UnionWith(words.Intersect(KnownFlags));
         bool areKnown = words.Where(static word => !KnownFlags.Contains(word)).Chunk(2).All(options.TrySet);
-        return areKnown && options.Brokers is >= 3 and <= 9 && options.FaultLength > TimeSpan.Zero ? options : null;
+        return areKnown && options.Brokers is >= 3 and <= MaxBrokers && options.FaultLength > TimeSpan.Zero ? options : null;
     }
 
     private bool TrySet(string[] option)

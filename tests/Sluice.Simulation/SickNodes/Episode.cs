@@ -1,4 +1,6 @@
 using Sluice.Base;
+using Sluice.Metadata.Health;
+using Sluice.Metadata.Images;
 using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
@@ -97,11 +99,21 @@ internal sealed class Episode : IDisposable
 
     private string CutOneLink(Prng random)
     {
-        SteppedMember[] peers = [.. Others.Where(static other => other.IsBroker)];
+        SteppedMember[] peers = [.. Others.Where(other => other.IsBroker && UsesLinkTo(other))];
         SteppedMember peer = peers[random.NextInt(peers.Length)];
         Culprits.Add(peer.Id);
         Cut(peer, isInbound: false);
         return $"is not heard by node {peer.Id}";
+    }
+
+    /// <summary>Nobody notices a cut between brokers that neither probe nor follow each other.</summary>
+    private bool UsesLinkTo(SteppedMember other)
+    {
+        MetadataImage image = _world.NewestImage!;
+        return ProbeGroups.Of(image.Cluster).AreTogether(_sick.Id, other.Id)
+            || image.Topics.Find(ClusterPlan.Topic)!.Partitions.Any(partition =>
+                (partition.Leader == _sick.Id && partition.Replicas.Contains(other.Id))
+                || (partition.Leader == other.Id && partition.Replicas.Contains(_sick.Id)));
     }
 
     private void Cut(SteppedMember other, bool isInbound)

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Transports.Memory;
+using Sluice.Metadata.Health;
 using Sluice.Server.Settings;
 using Sluice.Stepped;
 
@@ -14,12 +15,13 @@ internal sealed class SickPlan
     public const string DataDirectory = "/data";
 
     private const int SeparateControllers = 3;
+    private const int MaxCombinedNodes = 5;
 
     private readonly bool _hasSeparateControllers;
 
-    public SickPlan(Prng random)
+    public SickPlan(Prng random, bool hasSeveralGroups)
     {
-        Brokers = 3 + random.NextInt(3);
+        Brokers = hasSeveralGroups ? ProbeGroups.MaxActiveMembers + 1 + random.NextInt(5) : 3 + random.NextInt(3);
         _hasSeparateControllers = random.NextInt(3) == 0;
         IsDynamic = random.NextInt(2) == 0;
         Options = new ClusterOptions
@@ -53,6 +55,9 @@ internal sealed class SickPlan
 
     public IReadOnlyList<(string Name, string Value)> Settings { get; }
 
-    public ProcessRoles RolesOf(int id) => !_hasSeparateControllers ? ProcessRoles.Broker | ProcessRoles.Controller
-        : id <= Brokers ? ProcessRoles.Broker : ProcessRoles.Controller;
+    public ProcessRoles RolesOf(int id)
+    {
+        if (id > Brokers) return ProcessRoles.Controller;
+        return _hasSeparateControllers || id > MaxCombinedNodes ? ProcessRoles.Broker : ProcessRoles.Broker | ProcessRoles.Controller;
+    }
 }

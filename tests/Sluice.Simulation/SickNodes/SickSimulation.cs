@@ -14,6 +14,7 @@ namespace Sluice.Simulation.SickNodes;
 internal sealed class SickSimulation
 {
     private const int Episodes = 3;
+    private const int LargeOneIn = 5;
     private const int StepMs = 25;
     private const int HealingLimitMs = 180_000;
     private const int RequestTimeoutMs = 30_000;
@@ -47,7 +48,7 @@ internal sealed class SickSimulation
     public static SimulationResult Run(ulong seed, bool isTraced)
     {
         var random = new Prng(seed, "sick");
-        var plan = new SickPlan(random);
+        var plan = new SickPlan(random, hasSeveralGroups: seed % LargeOneIn == 0);
         var cluster = new SteppedCluster(plan.Nodes, seed, plan.IsDynamic, plan.Settings, plan.Options, plan.RolesOf);
         using var world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
         world.Trace.Add($"{plan.Nodes} nodes, of which {plan.Brokers} are brokers, with {string.Join(' ', plan.Settings)}");

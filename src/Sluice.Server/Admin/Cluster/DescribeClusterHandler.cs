@@ -75,9 +75,10 @@ internal sealed class DescribeClusterHandler(Func<int> leaderId, VitalsMonitor v
 
     private DescribeClusterResponse AnswerProbe(RequestContext context, BrokerView view, byte[] probe)
     {
-        bool isOfNodes =
-            context.Listener.Kind == ListenerKind.Controller || context.Listener.Name == view.Settings.Listeners.InterBrokerName;
-        if (!isOfNodes || vitals.Answer(probe) is not { } answer) return new() { ErrorCode = (short)ErrorCode.InvalidRequest };
+        bool isToController = context.Listener.Kind == ListenerKind.Controller;
+        bool isOfNodes = isToController || context.Listener.Name == view.Settings.Listeners.InterBrokerName;
+        if (!isOfNodes || vitals.Answer(probe, isToController) is not { } answer)
+            return new() { ErrorCode = (short)ErrorCode.InvalidRequest };
         context.Quota = null; // A throttled probe would look like a bad link.
         return new DescribeClusterResponse { Probe = answer };
     }

@@ -18,6 +18,13 @@ public sealed class LeaseAndClockTests
         int[] voters, int[] brokers, int confirmedAtMs) =>
         Assert.Equal(At(confirmedAtMs + HealthLimits.LeaseMs), LeaseRules.FindLeaseEnd(ConfirmedAt(voters), ConfirmedAt(brokers)));
 
+    [Theory]
+    [InlineData(new[] { 1_000, 1_000, 1_000 }, new[] { 9_000, 9_000 }, 1_000)] // the whole group may be cut off
+    [InlineData(new[] { 1_000, 1_000, 1_000 }, new int[0], 1_000)]
+    [InlineData(new[] { 9_000, 8_000, 1_000 }, new[] { 1_000, 1_000 }, 8_000)]
+    public void Only_voters_confirm_a_broker_that_does_not_probe_all_others(int[] voters, int[] brokers, int confirmedAtMs) => Assert.Equal(
+        At(confirmedAtMs + HealthLimits.LeaseMs), LeaseRules.FindLeaseEnd(ConfirmedAt(voters), ConfirmedAt(brokers), areAllBrokers: false));
+
     [Fact]
     public void The_lease_of_the_only_broker_never_ends() => Assert.Equal(Instant.Never, LeaseRules.FindLeaseEnd(ConfirmedAt([0]), []));
 

@@ -22,6 +22,19 @@ internal sealed class SickCluster
         Sick = Nodes.Members.First(member => member.IsBroker && member != Nodes.Leader);
     }
 
+    /// <summary>Creates brokers, of which the first three are voters, and the topic with these replicas.</summary>
+    public SickCluster(int size, int[][] replicas)
+    {
+        Nodes = ClusterFixture.Run(
+            size, static id => id <= 3 ? ClusterFixture.Combined : ProcessRoles.Broker, settings: [("min.insync.replicas", "2")]);
+        var topic = new CreateTopicsRequestTopic { Name = Topic, NumPartitions = -1, ReplicationFactor = -1 };
+        foreach ((int index, int[] ids) in replicas.Index()) topic.Assignments.Add(new() { PartitionIndex = index, BrokerIds = [.. ids] });
+        var request = new CreateTopicsRequest { Topics = [topic], TimeoutMs = 30_000 };
+        Assert.Equal(0, Nodes.Members[0].Connect().Call<CreateTopicsResponse>(ApiKey.CreateTopics, 7, request).Topics[0].ErrorCode);
+        RunFor(10_000); // Brokers that have just started get more time.
+        Sick = Nodes.Members[replicas[0][0] - 1];
+    }
+
     public SteppedCluster Nodes { get; }
 
     /// <summary>The node that a test makes sick. It is not the active controller, unless the test chooses that one.</summary>

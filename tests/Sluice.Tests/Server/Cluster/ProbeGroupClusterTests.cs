@@ -1,0 +1,118 @@
+using Sluice.Base.Transports.Memory;
+using Sluice.Protocol.Errors;
+using Sluice.Server.Settings;
+using Xunit;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>Whole nodes in simulated time, which don't all probe one another. Of ten, the odd ids form one group.</summary>
+public sealed class ProbeGroupClusterTests
+{
+    /// <summary>Broker 5 is the sick one, and has its followers in the other group.</summary>
+    private static SickCluster CreateCluster() => new(size: 10, replicas: [[5, 6, 8], [7, 9, 10], [4, 1, 2], [3, 4, 7]]);
+
+    [Fact]
+    public void An_idle_broker_has_no_more_connections_and_traffic_in_a_larger_cluster()
+    {
+        (int Connections, long Bytes) small = MeasureIdleBroker(brokers: 7), large = MeasureIdleBroker(brokers: 21);
+
+        Assert.InRange(large.Connections, 1, small.Connections * 1.25);
+        Assert.InRange(large.Bytes, 1, small.Bytes * 1.25);
+    }
+
+    [Fact]
+    public void A_cut_between_a_leader_and_a_follower_of_another_group_is_cured_and_all_nodes_name_the_same_end()
+    {
+        SickCluster cluster = CreateCluster();
+
+        cluster.Cut(cluster.Sick, cluster.Nodes.Members[6 - 1]);
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 5_000);
+
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Nodes.Members[8 - 1], partition: 0, acks: -1));
+        cluster.RunFor(40_000);
+        Assert.Equal([5], cluster.Demoted);
+        Assert.All(cluster.Nodes.Members, member => Assert.Equal(["port-unreachable 5"], SickCluster.AskForFindings(member)));
+
+        cluster.Repair();
+        cluster.WaitFor(() => cluster.Partitions.All(partition => partition.Isr.Length == 3), withinMs: 50_000);
+        cluster.RunFor(2_000);
+        int packets = 0;
+        cluster.Filter(packet =>
+        {
+            if (packet.From == SteppedMember.HostOf(6)) packets++;
+            return PacketFate.Pass;
+        });
+        cluster.RunFor(2_000);
+        Assert.Equal(0, packets);
+    }
+
+    [Fact]
+    public void A_leader_whose_large_packets_do_not_reach_another_group_is_demoted()
+    {
+        SickCluster cluster = CreateCluster();
+        cluster.Filter(packet => packet.Bytes > 1_000 ? PacketFate.Drop : PacketFate.Pass);
+
+        Assert.NotEqual(ErrorCode.None, cluster.Produce(cluster.Sick, partition: 0, acks: -1, new string('x', 5_000)));
+
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 100);
+    }
+
+    [Fact]
+    public void A_broker_that_is_cut_off_is_replaced_as_quickly_as_in_a_small_cluster_and_sends_its_clients_away()
+    {
+        SickCluster cluster = CreateCluster();
+
+        cluster.Cut(cluster.Sick, cluster.Others);
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 4_000);
+
+        Assert.Null(cluster.Produce(cluster.Sick, partition: 0, acks: 1));
+        cluster.RunFor(1_500);
+        Assert.All(cluster.Others, member => Assert.Equal(["node-silent 5"], SickCluster.AskForFindings(member)));
+    }
+
+    [Fact]
+    public void A_dead_connection_to_another_group_is_replaced_and_nobody_is_accused()
+    {
+        SickCluster cluster = CreateCluster();
+        int? dead = null;
+        cluster.Filter(packet =>
+        {
+            if (packet.From == SteppedMember.HostOf(6)) dead ??= packet.Connection;
+            return packet.Connection == dead ? PacketFate.Drop : PacketFate.Pass;
+        });
+
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition: 0, acks: -1));
+
+        cluster.RunFor(5_000);
+        Assert.DoesNotContain(cluster.Nodes.Log.Lines, line => line.Contains("Health:", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Brokers_go_on_serving_while_the_machines_of_all_voters_are_silent()
+    {
+        SickCluster cluster = CreateCluster();
+
+        foreach (SteppedMember voter in cluster.Nodes.Members.Take(3)) voter.Process!.IsPaused = true;
+        cluster.RunFor(10_000);
+
+        Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition: 0, acks: 1));
+    }
+
+    private static (int Connections, long Bytes) MeasureIdleBroker(int brokers)
+    {
+        SteppedCluster nodes = ClusterFixture.Run(brokers, static id => id <= 3 ? ClusterFixture.Combined : ProcessRoles.Broker);
+        nodes.Scheduler.RunFor(3_000, int.MaxValue);
+        string host = nodes.Members[^1].Host;
+        HashSet<int> connections = [];
+        long bytes = 0;
+        nodes.Network.Firewall = packet =>
+        {
+            if (packet.From != host && packet.To != host) return PacketFate.Pass;
+            connections.Add(packet.Connection);
+            bytes += packet.Bytes;
+            return PacketFate.Pass;
+        };
+        nodes.Scheduler.RunFor(30_000, int.MaxValue); // Each connection is renewed once.
+        return (connections.Count, bytes);
+    }
+}
