@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Avro;
 using Avro.Generic;
 using Avro.IO;
@@ -14,14 +15,19 @@ namespace Sluice;
 /// <example><code>
 /// var orders = new AvroSerde&lt;Order&gt;(registry);
 /// </code></example>
-public sealed class AvroSerde<T> : SchemaSerde<T>
+public sealed class AvroSerde<T> : SchemaSerde<T>, IEmbeddableSerde<T>
 {
     /// <summary>The largest buffer that is kept for the next record, so that one large record doesn't occupy memory for ever.</summary>
     private const int MaxKeptBytes = 1 << 20;
 
+    /// <summary>Embedded schemas come from records, so their number needs a limit.</summary>
+    private const int MaxEmbeddedReaders = 256;
+
     private readonly Schema? _schema;
     private readonly GenericWriter<T>? _writer;
     private readonly ConcurrentDictionary<RegistrySchema, AvroReader<T>> _readers = new(ReferenceEqualityComparer.Instance);
+    private readonly ConcurrentDictionary<string, AvroReader<T>> _embeddedReaders = new();
+    private readonly ConditionalWeakTable<Schema, string> _texts = [];
 
     // A buffer that no thread uses at the moment.
     private MemoryStream? _spare;
@@ -75,7 +81,25 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
         return prefix.ToArray();
     }
 
-    protected override void Write(T data, IBufferWriter<byte> writer)
+    string IEmbeddableSerde<T>.WriteEmbedded(T data, IBufferWriter<byte> writer)
+    {
+        Schema schema = _schema ?? (data as GenericRecord)!.Schema;
+        Write(data, writer, _writer ?? new GenericWriter<T>(schema));
+        return _texts.GetValue(schema, static known => known.ToString());
+    }
+
+    T IEmbeddableSerde<T>.ReadEmbedded(ReadOnlySpan<byte> data, string schema)
+    {
+        if (_embeddedReaders.TryGetValue(schema, out AvroReader<T>? reader)) return reader.Read(data);
+        if (_embeddedReaders.Count >= MaxEmbeddedReaders) _embeddedReaders.Clear();
+        _embeddedReaders[schema] = reader = new AvroReader<T>(Schema.Parse(schema), _schema);
+        return reader.Read(data);
+    }
+
+    /// <summary>A serde without a schema can't be prepared, so it never gets here.</summary>
+    protected override void Write(T data, IBufferWriter<byte> writer) => Write(data, writer, _writer!);
+
+    private void Write(T data, IBufferWriter<byte> writer, GenericWriter<T> avro)
     {
         if (data is byte[] bytes)
         {
@@ -83,7 +107,7 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
             return;
         }
         MemoryStream buffer = Interlocked.Exchange(ref _spare, null) ?? new MemoryStream();
-        _writer!.Write(data, new BinaryEncoder(buffer)); // a serde without a schema can't be prepared
+        avro.Write(data, new BinaryEncoder(buffer));
         writer.Write(buffer.GetBuffer().AsSpan(0, (int)buffer.Length));
         if (buffer.Capacity > MaxKeptBytes) return;
         buffer.SetLength(0);

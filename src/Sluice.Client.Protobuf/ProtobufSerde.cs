@@ -11,7 +11,7 @@ namespace Sluice;
 /// <example><code>
 /// var orders = new ProtobufSerde&lt;Order&gt;(registry);
 /// </code></example>
-public sealed class ProtobufSerde<T> : SchemaSerde<T>
+public sealed class ProtobufSerde<T> : SchemaSerde<T>, IEmbeddableSerde<T>
     where T : class, IMessage<T>, new()
 {
     private readonly MessageDescriptor _type = new T().Descriptor;
@@ -33,6 +33,14 @@ public sealed class ProtobufSerde<T> : SchemaSerde<T>
     protected override Task<RegistrySchema> GetSchemaAsync() => ProtoFiles.DescribeAsync(_type.File, FindAsync);
 
     protected override bool Fits(RegistrySchema latest) => latest.Format == SchemaFormat.Protobuf;
+
+    string IEmbeddableSerde<T>.WriteEmbedded(T data, IBufferWriter<byte> writer)
+    {
+        Write(data, writer);
+        return "";
+    }
+
+    T IEmbeddableSerde<T>.ReadEmbedded(ReadOnlySpan<byte> data, string schema) => Read(data, schemaId: 0);
 
     protected override void Write(T data, IBufferWriter<byte> writer)
     {

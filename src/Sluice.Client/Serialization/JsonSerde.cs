@@ -18,6 +18,8 @@ internal sealed class JsonSerde<T>(
     private JsonReading<T>? _reading;
     private JsonWriting<T>? _keys, _values;
 
+    public JsonContracts? Contracts => contracts;
+
     public void Serialize(T data, IBufferWriter<byte> writer, SerializationContext context)
     {
         ref JsonWriting<T>? writing = ref context.Component == MessageComponentType.Key ? ref _keys : ref _values;

@@ -67,7 +67,7 @@ internal sealed class JsonSerdes
         static (_, known) => Create<T>(known.Contracts, known.findSerde, mayIndent: true, JsonForm.BothNames),
         (Contracts: _contracts.Value, findSerde));
 
-    private static JsonSerde<T> Create<T>(JsonContracts contracts, Func<Type, SerdeEntry?>? findSerde, bool mayIndent, JsonForm form)
+    public static JsonSerde<T> Create<T>(JsonContracts contracts, Func<Type, SerdeEntry?>? findSerde, bool mayIndent, JsonForm form)
     {
         contracts.ThrowIfUnfit(typeof(T));
         contracts = contracts.For(typeof(T));

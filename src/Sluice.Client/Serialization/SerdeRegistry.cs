@@ -119,6 +119,19 @@ public sealed class SerdeRegistry
         return (serde as JsonSerde<T>)?.CreateSerializer(component, log) ?? serde;
     }
 
+    /// <summary>Returns what <see cref="Get"/> does, but a <see cref="StateSerde{T}"/> for a type that has no serde of its own.</summary>
+    /// <param name="parts">Further serdes for what JSON can't hold. They can be added until the result is first used.</param>
+    /// <param name="warn">Is told what values may lose.</param>
+    /// <exception cref="InvalidOperationException">There is no serde for the type.</exception>
+    public ISerde<T> GetForState<T>(SerdeRegistry parts, Action<string> warn)
+    {
+        ArgumentNullException.ThrowIfNull(parts);
+        ArgumentNullException.ThrowIfNull(warn);
+        ISerde<T> serde = Get<T>();
+        if (_added.ContainsKey(typeof(T)) || serde is not JsonSerde<T> json) return serde;
+        return new StateSerde<T>(json, type => _added.GetValueOrDefault(type) ?? parts._added.GetValueOrDefault(type), warn, seed: default);
+    }
+
     /// <summary>Texts and numbers that are passed as object stay JSON, because a reader of object could not tell them apart.</summary>
     private SerdeEntry? FindForActualType(Type type) =>
         type.IsPrimitive || type == typeof(string) || type == typeof(Guid) ? null : Find(type);

@@ -1,0 +1,93 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Sluice.Serialization;
+
+/// <summary>Finds the parts of a type that JSON can't write or read, and the serdes that can.</summary>
+internal sealed class JsonStateParts
+{
+    private readonly JsonContracts _contracts;
+    private readonly Func<Type, SerdeEntry?> _findSerde;
+    private readonly HashSet<(Type Type, bool IsRequired)> _seen = [];
+    private readonly Dictionary<Type, JsonDetour> _embedded = [];
+
+    public JsonStateParts(Type root, JsonContracts contracts, Func<Type, SerdeEntry?> findSerde)
+    {
+        (_contracts, _findSerde) = (contracts, findSerde);
+        Visit(root, isRequired: true);
+    }
+
+    public bool HasEmbedded => _embedded.Count > 0;
+
+    /// <summary>The contracts of the parts that stay JSON.</summary>
+    public HashSet<JsonTypeInfo> Plain { get; } = [];
+
+    /// <summary>Why values can't be stored, or null.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>The same for a member that does no harm while it is null.</summary>
+    public string? Doubt { get; private set; }
+
+    /// <summary>Why values can't be written as plain JSON, or null.</summary>
+    public string? PlainProblem { get; private set; }
+
+    /// <summary>Returns the contracts in which the embedded parts have their converters.</summary>
+    public JsonContracts CreateContracts()
+    {
+        if (!HasEmbedded) return _contracts;
+        var options = new JsonSerializerOptions(_contracts.Given);
+        options.Converters.Add(new JsonDetour.Chooser(type => _embedded.GetValueOrDefault(type)));
+        options.MakeReadOnly();
+        return new JsonContracts(options, withFields: true);
+    }
+
+    private void Visit(Type type, bool isRequired)
+    {
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        if (!_seen.Add((type, isRequired)) || _contracts.Peek(type) is not { Kind: not JsonTypeInfoKind.None } given) return;
+        JsonTypeInfo contract = _contracts.For(type).In(JsonForm.Filtered).Whole.GetTypeInfo(type);
+        string? unwritable = UnfitTypes.FindLoss(contract);
+        if ((unwritable ?? FindUnreadable(given)) is not { } problem)
+        {
+            VisitParts(contract, isRequired);
+            return;
+        }
+        if (_findSerde(type) is { } serde)
+        {
+            _embedded[type] = JsonEmbedding.CreateConverter(serde);
+            problem = "has a format of its own, which other programs could not read inside of JSON. Write it by itself, or copy its data.";
+        }
+        else if (isRequired)
+        {
+            Problem ??= $"{type} {problem}";
+        }
+        else
+        {
+            Doubt ??= $"{type} {problem}";
+        }
+        if (isRequired && unwritable is not null) PlainProblem ??= $"{type} {problem}";
+    }
+
+    private void VisitParts(JsonTypeInfo contract, bool isRequired)
+    {
+        Plain.Add(contract);
+        if (contract.ElementType is { } item) Visit(item, isRequired);
+        foreach (JsonDerivedType derived in contract.PolymorphismOptions?.DerivedTypes ?? []) Visit(derived.DerivedType, isRequired: false);
+        foreach (JsonPropertyInfo member in contract.Properties.Where(static one => one is { Get: not null, CustomConverter: null }))
+        {
+            bool isAssigned = member.Set is not null || member.AssociatedParameter is not null;
+
+            // The sides of a pair look as if they could be null, because type arguments lose their annotations.
+            bool isPresent = !member.IsGetNullable || contract.Type.GenericTypeArguments.Contains(member.PropertyType);
+            Visit(member.PropertyType, isRequired && isAssigned && isPresent);
+        }
+    }
+
+    private string? FindUnreadable(JsonTypeInfo given)
+    {
+        if (given.Type.IsGenericType && given.Type.GetGenericTypeDefinition() == typeof(PriorityQueue<,>))
+            return "would be empty when it is read from JSON. Use a SortedSet or a List.";
+        if (JsonCreation.CanCreate(given, _contracts)) return null;
+        return "can't be created from JSON. Use a concrete type with a public constructor, or name its types with [JsonDerivedType].";
+    }
+}

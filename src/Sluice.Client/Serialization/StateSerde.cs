@@ -1,0 +1,76 @@
+using System.Buffers;
+using System.Numerics;
+using Sluice.Serialization;
+
+namespace Sluice;
+
+/// <summary>
+/// JSON for what only the application itself reads again, such as the state of Sluice.Streams. Parts that JSON can't hold, such as
+/// records of Avro in a list, are written with their own serdes, and sets and dictionaries get their comparers back. All other values have
+/// the bytes of <see cref="Plain"/>. <see cref="SerdeRegistry.GetForState"/> returns it.
+/// </summary>
+public sealed class StateSerde<T> : ISerde<T>
+{
+    private readonly JsonSerde<T> _plain;
+    private readonly Func<Type, SerdeEntry?> _findSerde;
+    private readonly Action<string> _warn;
+    private readonly T? _seed;
+    private readonly Lazy<JsonStateParts> _parts;
+    private readonly Lazy<Format> _format;
+
+    // Threads may overwrite each other's counts, which only changes the values that are looked at.
+    private long _written;
+    private bool _watchesComparers;
+
+    internal StateSerde(JsonSerde<T> plain, Func<Type, SerdeEntry?> findSerde, Action<string> warn, T? seed)
+    {
+        (_plain, _findSerde, _warn, _seed) = (plain, findSerde, warn, seed);
+        _parts = new(() => new JsonStateParts(typeof(T), plain.Contracts!, findSerde));
+        _format = new(CreateFormat);
+    }
+
+    /// <summary>The serde for topics that other programs read.</summary>
+    public ISerde<T> Plain => _plain;
+
+    /// <summary>Returns a serde that gives collections the comparers which they have in this value.</summary>
+    public StateSerde<T> WithSeed(T seed) => new(_plain, _findSerde, _warn, seed);
+
+    /// <summary>Says why values would not be read as they were written, and what to do. Returns null if no reason is known.</summary>
+    public string? FindProblem() => _parts.Value.Problem ?? _format.Value.Comparers.FindLost(_seed);
+
+    /// <summary>Says why <see cref="Plain"/> would refuse to write values, or returns null.</summary>
+    public string? FindPlainProblem() => _parts.Value.PlainProblem;
+
+    public void Serialize(T data, IBufferWriter<byte> writer, SerializationContext context)
+    {
+        Format format = _format.Value;
+        if (format.HasEmbedded) JsonEmbedding.Write(format.Writer, data, writer, context);
+        else format.Writer.Serialize(data, writer, context);
+
+        // A comparer that a handler has chosen shows only in values. Ever fewer of them are searched.
+        if (!_watchesComparers || !BitOperations.IsPow2(++_written) || format.Comparers.FindLost(data) is not { } lost) return;
+        _watchesComparers = false;
+        _warn(lost);
+    }
+
+    public T Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context)
+    {
+        if (isNull) return _plain.Deserialize(data, isNull, context);
+        Format format = _format.Value;
+        return format.HasEmbedded ? JsonEmbedding.Read(format.Reader, data, context) : format.Reader.Deserialize(data, isNull, context);
+    }
+
+    private Format CreateFormat()
+    {
+        JsonStateParts parts = _parts.Value;
+        JsonContracts contracts = parts.CreateContracts().For(typeof(T));
+        JsonSerde<T> json = parts.HasEmbedded ? JsonSerdes.Create<T>(contracts, null, mayIndent: true, JsonForm.BothNames) : _plain;
+        if ((parts.Doubt ?? new JsonLosses(contracts, JsonForm.Filtered).Describe(typeof(T))) is { } doubt) _warn(doubt);
+        _watchesComparers = parts.Plain.Any(
+            static part => part.Type.IsInterface || ComparedCollection.FindComparerProperty(part.Type) is not null);
+        var comparers = new JsonComparers<T>(contracts, parts.Plain, _seed);
+        return new Format(json, comparers.CreateDeserializer() ?? json, comparers, parts.HasEmbedded);
+    }
+
+    private sealed record Format(JsonSerde<T> Writer, IDeserializer<T> Reader, JsonComparers<T> Comparers, bool HasEmbedded);
+}
