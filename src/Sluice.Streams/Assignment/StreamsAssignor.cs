@@ -10,13 +10,17 @@ internal sealed class StreamsAssignor(TimeProvider time) : IPartitionAssignor
     private long _confirmedUntilTicks;
     private volatile MemberReport _report = MemberReport.Empty;
     private volatile MemberOrders? _orders;
+    private volatile MemberOrders? _lastOrders;
 
     public string Name => "sluice-streams";
 
     public MemberReport Report { get => _report; set => _report = value; }
 
     /// <summary>Those of the last rebalance, or null while the instance is no member.</summary>
-    public MemberOrders? Orders { get => _orders; set => _orders = value; }
+    public MemberOrders? Orders { get => _orders; set => (_orders, _lastOrders) = (value, value ?? _lastOrders); }
+
+    /// <summary>Those of the last rebalance, also after the instance has lost its place.</summary>
+    public MemberOrders? LastOrders => _lastOrders;
 
     /// <summary>False if the instance was cut off or paused for so long that others may have its tasks.</summary>
     public bool IsConfirmed => time.GetElapsedTime(_start).Ticks < Volatile.Read(ref _confirmedUntilTicks);

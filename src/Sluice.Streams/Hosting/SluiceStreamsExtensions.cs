@@ -54,7 +54,7 @@ public static class SluiceStreamsExtensions
     public static IStreamsApplication GetStreams(this IServiceProvider services, string id) => FindMapped(services).GetValueOrDefault(id)
         ?? throw new KeyNotFoundException($"There is no application {id}. The host has [{string.Join(", ", FindMapped(services).Keys)}].");
 
-    private static ConcurrentDictionary<string, IStreamsApplication> FindMapped(IServiceProvider services) =>
+    internal static ConcurrentDictionary<string, IStreamsApplication> FindMapped(IServiceProvider services) =>
         Mapped.GetValue(services.GetRequiredService<IHostApplicationLifetime>(), static _ => new(StringComparer.OrdinalIgnoreCase));
 
     private static StreamsContext CreateContext(IServiceProvider services, string id, Action<StreamsBuilder> define, StreamsOptions options)

@@ -21,6 +21,8 @@ internal static class StreamsSection
         ["PaceTimeout"] = static (options, text) => options.PaceTimeout = ToDuration(text),
         ["Standbys"] = static (options, text) => options.Standbys = ToNumber(text),
         ["Endpoint"] = static (options, text) => options.Endpoint = text,
+        ["AllowStaleQueries"] = static (options, text) => options.AllowStaleQueries = ToFlag(text),
+        ["CheckPartitioner"] = static (options, text) => options.CheckPartitioner = ToFlag(text),
         ["ReplicationFactor"] = static (options, text) => options.ReplicationFactor = short.CreateSaturating(ToNumber(text)),
         ["LagDegraded"] = static (options, text) => options.LagDegraded = ToNumber(text),
     };

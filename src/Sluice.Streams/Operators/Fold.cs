@@ -1,3 +1,5 @@
+using Sluice.Streams.Topologies;
+
 namespace Sluice.Streams.Operators;
 
 /// <summary>How values become an aggregate. An aggregate that doesn't exist has no values yet, or is to be deleted.</summary>
@@ -13,7 +15,7 @@ internal sealed record Fold<TValue, TSum>(ISerde<TSum> Serde, Func<Maybe<TSum>, 
 /// <summary>Makes folds of the application's functions.</summary>
 internal static class Fold
 {
-    public static Fold<TValue, long> Count<TValue>(SerdeRegistry serdes) =>
+    public static Fold<TValue, long> Count<TValue>(StepSerdes serdes) =>
         new(serdes.Get<long>(), static (sum, _) => new(sum.Value + 1))
         {
             Merge = static (sum, other) => new(sum.Value + other),
@@ -33,7 +35,7 @@ internal static class Fold
     {
         ArgumentNullException.ThrowIfNull(seed);
         ArgumentNullException.ThrowIfNull(add);
-        return new(serde, (sum, value) => new(add(sum.Exists ? sum.Value : seed(), value)))
+        return new(KeepComparers(serde, seed), (sum, value) => new(add(sum.Exists ? sum.Value : seed(), value)))
         {
             Merge = merge is null ? null : (sum, other) => new(merge(sum.Exists ? sum.Value : seed(), other)),
         };
@@ -48,5 +50,20 @@ internal static class Fold
             if (change.Removed.Exists && sum.Exists) sum = new(subtract(sum.Value, change.Removed.Value));
             return change.Added.Exists ? fold.Add(sum, change.Added.Value) : sum;
         });
+    }
+
+    /// <summary>Only the first update of a key gets the seed. Later ones get an object from the serde, which must compare alike.</summary>
+    private static ISerde<TSum> KeepComparers<TSum>(ISerde<TSum> serde, Func<TSum> seed)
+    {
+        try
+        {
+            return serde is StateSerde<TSum> state ? state.WithSeed(seed()) : serde;
+        }
+#pragma warning disable CA1031 // A seed may need what only a running host has. If it fails then too, its record reports that.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return serde;
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Sluice.Producing;
 using Sluice.Streams.Assignment;
 using Sluice.Streams.Operators;
 using Sluice.Streams.Runtime;
@@ -8,7 +9,7 @@ using Sluice.Streams.Topologies;
 
 namespace Sluice.Streams.Queries;
 
-/// <summary>Answers queries from the committed state of the tasks that run here.</summary>
+/// <summary>Answers queries from the committed state of the tasks that run here, and if that is allowed, from older copies.</summary>
 internal sealed class StateStore<TKey, TValue> : IStateStore<TKey, TValue>
 {
     private const int MaxPreparations = 8;
@@ -20,6 +21,7 @@ internal sealed class StateStore<TKey, TValue> : IStateStore<TKey, TValue>
     private readonly ISerde<TKey> _keys;
     private readonly ISerde<TValue> _values;
     private readonly string _changelog;
+    private readonly IReadOnlySet<string> _sources;
 
     public StateStore(StreamsContext context, string name, Func<StreamTask[]> findTasks)
     {
@@ -34,6 +36,18 @@ internal sealed class StateStore<TKey, TValue> : IStateStore<TKey, TValue>
         (_part, _store) = context.Topology.Subtopologies.SelectMany(static part => part.Stores, static (part, store) => (part, store))
             .First(found => found.store.Name == name);
         _changelog = _store.ChangelogTopic(context.Id);
+        _sources = context.Topology.FindStep(name).Sources;
+    }
+
+    public bool HasWindows => _store.Kind != StoreKind.KeyValue;
+
+    /// <summary>Returns the endpoint of the instance that must answer for a partition, or null if this one can.</summary>
+    /// <exception cref="StateUnavailableException">No instance can be asked now.</exception>
+    public string? FindPeer(int partition)
+    {
+        if (FindCopy(partition) is not null) return null;
+        StateLocation location = Locate(partition);
+        return location is { IsLocal: false, Endpoint: { } peer } ? peer : throw RuntimeErrors.Unavailable(_store.Name, location);
     }
 
     public IReadOnlyList<StateLocation> GetLocations() => [.. Enumerable.Range(0, CountPartitions()).Select(Locate)];
@@ -132,8 +146,8 @@ internal sealed class StateStore<TKey, TValue> : IStateStore<TKey, TValue>
     {
         ThrowIfOtherKind(hasWindows);
         ReadOnlyMemory<byte> bytes = await SerializeAsync(key, cancellationToken).ConfigureAwait(false);
-        TaskRun run = FindRun(FindPartition(bytes));
-        return Read(run, () => StoreOf(run).Query(bytes.Span));
+        LocalCopy copy = GetCopy(FindPartition(bytes));
+        return Read(copy, () => copy.Store.Query(bytes.Span));
     }
 
     private IEnumerable<RawEntry> Scan(int? partition)
@@ -141,56 +155,71 @@ internal sealed class StateStore<TKey, TValue> : IStateStore<TKey, TValue>
         int count = CountPartitions();
         if (partition < 0 || partition >= count)
             throw new ArgumentOutOfRangeException(nameof(partition), partition, $"The state {_store.Name} has {count} partitions.");
-        TaskRun[] runs = partition is { } only ? [FindRun(only)] : [.. Enumerable.Range(0, count).Select(FindRun)];
-        foreach (TaskRun run in runs)
+        LocalCopy[] copies = partition is { } only ? [GetCopy(only)] : [.. Enumerable.Range(0, count).Select(GetCopy)];
+        foreach (LocalCopy copy in copies)
         {
-            using IEnumerator<RawEntry> entries = Read(run, () => StoreOf(run).QueryAll().GetEnumerator());
+            using IEnumerator<RawEntry> entries = Read(copy, () => copy.Store.QueryAll().GetEnumerator());
             Func<bool> moveNext = entries.MoveNext;
-            while (Read(run, moveNext)) yield return entries.Current;
+            while (Read(copy, moveNext)) yield return entries.Current;
         }
     }
 
-    /// <summary>The result counts only if the task still runs afterwards. A restore may have emptied its store meanwhile.</summary>
-    private T Read<T>(TaskRun run, Func<T> read)
+    /// <summary>The result counts only if the copy has the same proof afterwards. A restore may have emptied it meanwhile.</summary>
+    private T Read<T>(LocalCopy copy, Func<T> read)
     {
         try
         {
             T result = read();
-            if (run.Owner.Run == run) return result;
+            if (FindProof(copy.Task, copy.Store) == copy.Proof) return result;
         }
         catch (StateException failure)
         {
             _context.Tally.LastError = failure; // The loop meets it too, and rebuilds the store.
         }
-        throw RuntimeErrors.Unavailable(_store.Name, Locate(run.Owner.Partition));
+        throw RuntimeErrors.Unavailable(_store.Name, Locate(copy.Task.Partition));
     }
 
-    private CommittedStore StoreOf(TaskRun run) => run.Owner.State.Stores.First(store => store.Description.Name == _store.Name);
+    /// <summary>Returns what stays the same while a store may be read, or null if it may not be read now.</summary>
+    private object? FindProof(StreamTask task, CommittedStore store) => _context.Options.AllowStaleQueries ? store.WholeCopy : task.Run;
 
-    private TaskRun FindRun(int partition)
+    private LocalCopy GetCopy(int partition) => FindCopy(partition) ?? throw RuntimeErrors.Unavailable(_store.Name, Locate(partition));
+
+    private LocalCopy? FindCopy(int partition)
     {
-        StateLocation location = Locate(partition);
-        TaskRun? run = Array.Find(_findTasks(), task => task.Partition == partition && ReferenceEquals(task.Part, _part))?.Run;
-        return location.IsLocal && run is not null ? run : throw RuntimeErrors.Unavailable(_store.Name, location);
+        if (!_context.Options.AllowStaleQueries && !Locate(partition).IsLocal) return null;
+        if (Array.Find(_findTasks(), one => one.Partition == partition && ReferenceEquals(one.Part, _part)) is not { } task) return null;
+        CommittedStore store = task.State.Stores.First(one => one.Description.Name == _store.Name);
+        return FindProof(task, store) is { } proof ? new LocalCopy(task, store, proof) : null;
     }
 
-    private StateLocation Locate(int partition) =>
-        _context.Assignor is { IsConfirmed: true, Orders: MemberOrders orders } && partition < orders.Endpoints.Length
+    private StateLocation Locate(int partition)
+    {
+        StreamsAssignor assignor = _context.Assignor;
+        MemberOrders? orders = assignor.IsConfirmed ? assignor.Orders : null;
+        if (_context.Options.AllowStaleQueries) orders ??= assignor.LastOrders;
+        return partition < orders?.Endpoints.Length
             ? new StateLocation(partition, orders.Active.Contains(partition), orders.Endpoints[partition])
             : throw RuntimeErrors.Unavailable(_store.Name, null);
+    }
 
-    private int FindPartition(ReadOnlyMemory<byte> key) =>
-        _context.FindPartition(key.Span[..^((_keys as IWindowedSerde)?.WindowBytes ?? 0)], CountPartitions());
+    /// <summary>A store that an input feeds directly has each key where that input's producers put it.</summary>
+    private int FindPartition(ReadOnlyMemory<byte> key)
+    {
+        ReadOnlySpan<byte> withoutWindow = key.Span[..^((_keys as IWindowedSerde)?.WindowBytes ?? 0)];
+        return Math.Max(0, KeyPartition.Find(_context.Partitioners.Find(_sources), withoutWindow, CountPartitions()));
+    }
 
     private int CountPartitions() => _context.PartitionCounts is { Count: > 0 } counts
-        ? _part.Sources.Where(static source => source.IsKeyed).DefaultIfEmpty(_part.Sources[0]).Max(source => counts[source.Name])
+        ? counts[_sources.First()]
         : throw RuntimeErrors.Unavailable(_store.Name, null);
 
     private void ThrowIfOtherKind(bool hasWindows)
     {
-        if (hasWindows == (_store.Kind != StoreKind.KeyValue)) return;
+        if (hasWindows == HasWindows) return;
         throw new InvalidOperationException(hasWindows
             ? $"The state {_store.Name} has no windows. Call GetAsync or ScanAsync."
             : $"The state {_store.Name} has windows. Call GetWindowsAsync or ScanWindowsAsync.");
     }
+
+    private sealed record LocalCopy(StreamTask Task, CommittedStore Store, object Proof);
 }

@@ -46,6 +46,7 @@ internal sealed class InternalTopics(StreamsContext context)
         {
             ILookup<bool, NewTopic> byExistence = wanted.ToLookup(topic => found.ContainsKey(topic.Name));
             await VerifySettingsAsync([.. byExistence[true]], cancellationToken).ConfigureAwait(false);
+            await CheckStartAsync(found, counts, cancellationToken).ConfigureAwait(false);
             await CreateAsync([.. byExistence[false]], cancellationToken).ConfigureAwait(false);
             if (byExistence.Contains(false)) found = await DescribeAsync(cancellationToken).ConfigureAwait(false);
             if (Names.FirstOrDefault(name => !found.ContainsKey(name)) is { } late)
@@ -119,8 +120,6 @@ internal sealed class InternalTopics(StreamsContext context)
 
     private async Task CreateAsync(NewTopic[] missing, CancellationToken cancellationToken)
     {
-        if (missing.Length == 0) return;
-        await ThrowIfUsedBeforeAsync(missing, cancellationToken).ConfigureAwait(false);
         foreach (NewTopic topic in missing)
         {
             if (!context.Host.AutoCreateTopics)
@@ -151,15 +150,24 @@ internal sealed class InternalTopics(StreamsContext context)
             context.Log.InternalTopicWasCreated(name, partitions);
     }
 
-    /// <summary>Tells the changelog of a new step from a deleted one, which must not be replaced by an empty topic.</summary>
-    private async Task ThrowIfUsedBeforeAsync(NewTopic[] missing, CancellationToken cancellationToken)
+    /// <summary>Runs before any topic is created, so that a refused version leaves nothing behind.</summary>
+    private async Task CheckStartAsync(
+        Dictionary<string, TopicDescription> found, Dictionary<string, int> counts, CancellationToken cancellationToken)
     {
         var committed = await _admin.ListGroupOffsetsAsync(context.Id, null, cancellationToken).ConfigureAwait(false);
-        if (Array.Find(missing, topic => TaskStart.FindChangelogEnd(committed, topic.Name) > 0) is not { } used) return;
+        string[] missing = [.. Names.Where(name => !found.ContainsKey(name))];
+        if (missing.Length > 0 && committed.Count > 0)
+        {
+            // Another instance may have created them and committed since the first look.
+            Dictionary<string, TopicDescription> now = await DescribeAsync(cancellationToken).ConfigureAwait(false);
+            if (Array.Find(missing, now.ContainsKey) is { } created)
+                throw RuntimeErrors.TopicMissing(created, "Another instance has just created it.");
 
-        // Another instance may have created it and committed since the first look.
-        if ((await DescribeAsync(cancellationToken).ConfigureAwait(false)).ContainsKey(used.Name))
-            throw RuntimeErrors.TopicMissing(used.Name, "Another instance has just created it.");
-        throw RuntimeErrors.ChangelogLost(context.Id, used.Name, "was deleted");
+            // Unlike that of a new step, a deleted changelog must not be replaced by an empty topic.
+            if (Array.Find(missing, name => TaskStart.FindChangelogEnd(committed, name) > 0) is { } used)
+                throw RuntimeErrors.ChangelogLost(context.Id, used, "was deleted");
+        }
+        await new StepChecks(context, found, committed).RunAsync(cancellationToken).ConfigureAwait(false);
+        await InputSampler.RunAsync(context, counts, committed, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -3,7 +3,10 @@ namespace Sluice.Streams.Runtime;
 /// <summary>The errors of a running application.</summary>
 internal static class RuntimeErrors
 {
-    private const string StartOver = "To compute all state again from the inputs, give the application a new id.";
+    private static readonly string StartOver = DescribeReset("ID");
+
+    public static string DescribeReset(string application) => "To compute all state again from the inputs, give the application a new id, "
+        + $"or stop it and run: sluice group reset {application} --to start --state.";
 
     public static StreamsFailedException NotCopartitioned(Exception cause) => Fail(ErrorCode.InvalidPartitions, "SLU5300", cause.Message);
 
@@ -54,6 +57,36 @@ internal static class RuntimeErrors
         "SLU5311",
         $"A broker has said that {changelog} ends at offset {read}, but it is committed up to {written}.",
         IsRetriable: true));
+
+    public static StreamsFailedException UnfitType(string problem) => Fail(ErrorCode.InvalidConfig, "SLU5320", problem);
+
+    public static StreamsFailedException StepLacksRows(string application, string step, string table) => Fail(
+        ErrorCode.InvalidConfig,
+        "SLU5321",
+        $"The step {step} is new, but the table before it has rows already, in {table}. The step would see only their later changes, so "
+        + $"its results would be wrong. Remove it, or put it into an application of its own. {DescribeReset(application)}");
+
+    /// <param name="remedy">The partitioner with which the keys would meet, if there is one.</param>
+    public static StreamsFailedException OtherPartitioner(
+        string application, string topic, KeySample keys, string partner, Partitioner? remedy)
+    {
+        string advice = remedy is null
+            ? $"Call Repartition(\"name\") on {topic}. For a table, that is From(topic).Repartition(name).ToTable(name)."
+            : $"They fit {remedy}, the default of {(remedy == Partitioner.ConsistentRandom ? "Confluent.Kafka" : "Java and Sluice")}. "
+                + $"Set Kafka:Streams:{application}:Producer:Partitioner to {remedy}.";
+        return Fail(
+            ErrorCode.InvalidConfig,
+            "SLU5322",
+            $"{keys.Misplaced} of {keys.Keys} keys in {topic} were placed by another partitioner, and would not meet those of {partner}. "
+            + $"{advice} If the application has run before, it has missed partners. {DescribeReset(application)} "
+            + "To run it as it is, set CheckPartitioner to false.");
+    }
+
+    public static StreamsFailedException PartitionerChanged(string application, string store, Partitioner earlier) => Fail(
+        ErrorCode.InvalidConfig,
+        "SLU5323",
+        $"The store {store} was filled with the partitioner {earlier}, so keys would no longer find their state. "
+        + $"Set Kafka:Streams:{application}:Producer:Partitioner to {earlier}. {DescribeReset(application)}");
 
     public static StateUnavailableException Unavailable(string store, StateLocation? location)
     {

@@ -28,6 +28,8 @@ internal sealed record StreamsContext(
 
     public StreamsAssignor Assignor { get; } = new(Time);
 
+    public PartitionerCheck Partitioners { get; } = new(Topology, Options);
+
     public InstanceTally Tally { get; } = new(Log, Time);
 
     /// <summary>The counts of the input and repartition topics. It is empty until they are verified, and only ever replaced.</summary>

@@ -95,6 +95,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
             int count = await _consumer.ConsumeManyAsync(_records, wait, stopping).ConfigureAwait(false);
             _failures = 0;
             if (count == 0) return;
+            _context.Partitioners.Observe(_records.AsSpan(0, count), _context.PartitionCounts);
             TopicPartition id = _records[0].TopicPartition;
             TaskRun run = Tasks.Find(id)?.Run ?? throw new InvalidOperationException($"{id} was read although its task doesn't run.");
             run.Feeds.First(feed => feed.Id == id).Add(_records.AsSpan(0, count));

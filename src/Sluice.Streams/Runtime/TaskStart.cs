@@ -49,6 +49,7 @@ internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitte
         await task.State.RestoreAsync(context.Client, cancellationToken).ConfigureAwait(false);
         if (task.State.Stores.FirstOrDefault(store => store.Position.Offset < written[store.Partition]) is { } behind)
             throw RuntimeErrors.RestoreEndedEarly(behind.Partition, behind.Position.Offset, written[behind.Partition]);
+        foreach (CommittedStore store in task.State.Stores) context.Partitioners.ThrowIfMoved(store, context.PartitionCounts);
         if (committed.Count == 0 && task.State.Stores.Any(HasEntries)) context.Log.StateHasNoOffsets(task.Name);
         return new TaskStart([.. offsets], deleted == 0 && inputs.All(committed.ContainsKey), deleted);
     }

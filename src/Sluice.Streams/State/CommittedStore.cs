@@ -11,6 +11,7 @@ internal sealed class CommittedStore(StoreDescription description, int partition
     private IStoreEngine? _engine;
     private bool _ownsFiles;
     private volatile Exception? _failure;
+    private volatile object? _wholeCopy;
     private ChangelogPosition _position;
     private Task _saving = Task.CompletedTask;
     private long _savedOffset;
@@ -34,6 +35,9 @@ internal sealed class CommittedStore(StoreDescription description, int partition
     /// <summary>How many records were read from the changelog.</summary>
     public long RestoredRecords { get; private set; }
 
+    /// <summary>Null until the store has caught up once. While this stays the same, the store may be behind, but is whole.</summary>
+    public object? WholeCopy => _wholeCopy;
+
     private IStoreEngine Engine =>
         _engine ?? throw new StateException($"Partition {partition} of the store '{description.Name}' is closed.");
 
@@ -46,6 +50,8 @@ internal sealed class CommittedStore(StoreDescription description, int partition
         _ownsFiles = true;
         if (_engine is null || _failure is not null) await ReopenAsync((_failure as InvalidDataException)?.Message).ConfigureAwait(false);
     }
+
+    public void OnCaughtUp() => _wholeCopy ??= new object();
 
     /// <summary>Removes all entries and files.</summary>
     public Task DiscardAsync(string reason) => ReopenAsync(reason);
@@ -209,6 +215,7 @@ internal sealed class CommittedStore(StoreDescription description, int partition
 
     private async Task CloseEngineAsync()
     {
+        _wholeCopy = null;
         await _saving.ConfigureAwait(false);
         lock (_lock)
         {

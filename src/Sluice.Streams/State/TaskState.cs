@@ -126,7 +126,11 @@ internal sealed class TaskState : IAsyncDisposable
         await OpenAsync(cancellationToken).ConfigureAwait(false);
         while (_stores.Length > 0)
         {
-            _reader = new ChangelogReader(client, Stores, _folder.Time, _folder.Log) { Follows = follows };
+            _reader = new ChangelogReader(client, Stores, _folder.Time, _folder.Log)
+            {
+                Follows = follows,
+                OnCaughtUp = () => Array.ForEach(_stores, static store => store.Committed.OnCaughtUp()),
+            };
             if (await _reader.RunAsync(cancellationToken).ConfigureAwait(false) is not { } stale) return;
             await Stores.Single(store => store.Partition == stale.Partition).DiscardAsync(stale.Reason).ConfigureAwait(false);
         }

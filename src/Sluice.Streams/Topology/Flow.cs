@@ -12,6 +12,8 @@ internal sealed record Flow<TKey, TValue>(
 {
     public StepGraph Graph => Step.Graph;
 
+    public ISerde<TValue>? ValueSerde { get; init => field = Graph.Serdes.Note(value); } = Step.Graph.Serdes.Note(ValueSerde);
+
     public ISerde<TKey> Keys => KeySerde ?? Graph.Serdes.Get<TKey>();
 
     public ISerde<TValue> Values => ValueSerde ?? Graph.Serdes.Get<TValue>();
@@ -41,6 +43,8 @@ internal sealed record Flow<TKey, TValue>(
         });
         Graph.AddStore(step, store);
         Graph.StoreSerdes[store.Name] = (keys, states);
+        Graph.RequireStorable(store.Name, states);
+        if (default(TValue) is IChange) Graph.RequireAllRows(step);
         return step;
     }
 }

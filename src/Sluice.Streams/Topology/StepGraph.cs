@@ -1,4 +1,8 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Sluice.Streams.Hosting;
 using Sluice.Streams.Operators;
+using Sluice.Streams.Runtime;
 using Sluice.Streams.State;
 using Sluice.Streams.Tasks;
 
@@ -15,12 +19,15 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     private readonly List<string> _outputs = [];
     private readonly List<RepartitionTopic> _repartitions = [];
     private readonly List<IReadOnlySet<string>> _keyed = [];
+    private readonly List<IReadOnlySet<string>> _joined = [];
+    private readonly List<Step> _derived = [];
 
     // Stores are folders too, and some file systems ignore case.
     private readonly HashSet<string> _internalTopics = new(StringComparer.OrdinalIgnoreCase);
     private bool _isBuilt;
 
-    public SerdeRegistry Serdes => serdes;
+    public StepSerdes Serdes { get; } = new(serdes, (type, warning) =>
+        services.GetService<ILoggerFactory>()?.CreateLogger(StreamsTelemetry.Name).StateMayChange(application, type, warning));
 
     public IServiceProvider Services => services;
 
@@ -64,6 +71,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
                 $"{application} reads {topic} twice, with different types, serdes or times. Read it once, and use that stream twice.");
         }
         _sources.Add(topic);
+        if (!IsRepartition(topic)) (keys, values) = (StepSerdes.ToPlain(keys), StepSerdes.ToPlain(values));
         _windowBytes[topic] = (keys as IWindowedSerde)?.WindowBytes ?? 0;
         return Add(new Step<TKey, TValue>(this, new HashSet<string> { topic }, (task, outlet) =>
             task.Sources[topic] = new Source<TKey, TValue>(topic, keys, values, findTime, task.Clock, outlet)));
@@ -72,6 +80,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     public void AddSink<TKey, TValue>(Step<TKey, TValue> parent, string topic, ISerde<TKey> keys, ISerde<TValue> values)
     {
         CheckName(topic);
+        if (!IsRepartition(topic)) (keys, values) = (Serdes.RequireWritable(topic, keys), Serdes.RequireWritable(topic, values));
         parent.Then<TKey, TValue>((task, _) => new Sink<TKey, TValue>(task, topic, keys, values).Write).Output = topic;
         _outputs.Add(topic);
     }
@@ -81,8 +90,10 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     {
         string topic = RepartitionTopicOf(name);
         Reserve(name, topic);
-        AddSink(parent, topic, keys, values);
+        Serdes.RequireStorable(topic, keys);
+        Serdes.RequireStorable(topic, values);
         _repartitions.Add(new RepartitionTopic(topic, partitions, parent.Sources));
+        AddSink(parent, topic, keys, values);
         return AddSource(topic, keys, values);
     }
 
@@ -98,7 +109,18 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     }
 
     /// <summary>Demands that equal keys in all topics that reach a step have the same partition.</summary>
-    public void Copartition(Step step) => _keyed.Add(step.Sources);
+    public void Copartition(Step step)
+    {
+        _keyed.Add(step.Sources);
+        if (step.Parents.Length > 1) _joined.Add(step.Sources);
+    }
+
+    /// <summary>Makes the start check that a store, which has been added, can hold its values.</summary>
+    public void RequireStorable<T>(string store, ISerde<T> values) => Serdes.RequireStorable(
+        _steps.SelectMany(step => step.Stores).First(one => one.Name == store).ChangelogTopic(application), values);
+
+    /// <summary>Makes the start refuse a step with a store if it is new, and the tables before it have rows already.</summary>
+    public void RequireAllRows(Step step) => _derived.Add(step);
 
     public Topology Build()
     {
@@ -112,6 +134,10 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
             OutputTopics = [.. _outputs.Distinct().Where(topic => !IsRepartition(topic))],
             RepartitionTopics = _repartitions,
             CopartitionGroups = Unite(_keyed),
+            JoinedTopics = _joined,
+            DerivedStores = _derived.ConvertAll(step => new DerivedStore(
+                step.Stores[0].Name, step.Stores[0].ChangelogTopic(application), step.Sources, [.. FindTablesBefore(step).Distinct()])),
+            TypeProblems = Serdes.FindProblems(),
             WindowSizesMs = WindowSizesMs,
             StoreSerdes = StoreSerdes,
             GlobalTables = GlobalTables,
@@ -144,6 +170,15 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
         throw new InvalidOperationException(
             $"The steps of {application} that read {part.Name} have {part.Stores.Count} stores, but a task can have only "
             + $"{TaskMarks.MaxStores}. Put Repartition(\"name\") before some of them.");
+    }
+
+    /// <summary>Returns the changelogs of the nearest stores from which records reach a step, also through a repartition.</summary>
+    private IEnumerable<string> FindTablesBefore(Step step)
+    {
+        IEnumerable<Step> before = step.Parents.Length > 0
+            ? step.Parents
+            : _steps.Where(sink => sink.Output is { } topic && IsRepartition(topic) && step.Sources.Contains(topic));
+        return before.SelectMany(one => one.Stores is [var table, ..] ? [table.ChangelogTopic(application)] : FindTablesBefore(one));
     }
 
     private bool IsRepartition(string topic) => _repartitions.Exists(repartition => repartition.Name == topic);

@@ -19,6 +19,14 @@ internal sealed class Topology
     /// <summary>Disjoint sets of topics whose keys meet in a store or a join.</summary>
     public required IReadOnlyList<IReadOnlySet<string>> CopartitionGroups { get; init; }
 
+    /// <summary>The topics that reach each join.</summary>
+    public required IReadOnlyList<IReadOnlySet<string>> JoinedTopics { get; init; }
+
+    public required IReadOnlyList<DerivedStore> DerivedStores { get; init; }
+
+    /// <summary>For each internal topic or output that can't hold its keys or values, the reason and the remedy.</summary>
+    public required IReadOnlyDictionary<string, string> TypeProblems { get; init; }
+
     /// <summary>For each store of windows with a fixed size, that size.</summary>
     public required IReadOnlyDictionary<string, long> WindowSizesMs { get; init; }
 
@@ -28,17 +36,27 @@ internal sealed class Topology
     /// <summary>For each global table that a join reads, what waits until it is loaded. No task may run before that.</summary>
     public required IReadOnlyList<Func<CancellationToken, Task>> GlobalTables { get; init; }
 
+    public Step FindStep(string store) =>
+        Subtopologies.SelectMany(static part => part.Steps).First(step => step.Stores.Exists(one => one.Name == store));
+
     /// <summary>Returns the numbers of partitions of all input and repartition topics.</summary>
-    /// <param name="inputs">The number for each of <see cref="InputTopics"/>.</param>
+    /// <param name="existing">The number for each of <see cref="InputTopics"/>, and for the repartition topics that exist.</param>
     /// <exception cref="InvalidOperationException">Topics that must be co-partitioned are not.</exception>
-    public Dictionary<string, int> CountPartitions(IReadOnlyDictionary<string, int> inputs)
+    public Dictionary<string, int> CountPartitions(IReadOnlyDictionary<string, int> existing)
     {
-        Dictionary<string, int> counts = InputTopics.ToDictionary(topic => topic, topic => inputs[topic]);
+        Dictionary<string, int> counts = InputTopics.ToDictionary(topic => topic, topic => existing[topic]);
         foreach (RepartitionTopic topic in RepartitionTopics)
         {
             if (topic.Partitions is { } partitions) counts[topic.Name] = partitions;
         }
         foreach (IReadOnlySet<string> group in CopartitionGroups) SpreadFixedCount(group, counts);
+
+        // A repartition topic keeps its number when its input grows, so that no key moves. New topics that it meets get the same.
+        foreach (RepartitionTopic topic in RepartitionTopics.Where(topic => existing.ContainsKey(topic.Name)))
+        {
+            IEnumerable<string>? group = CopartitionGroups.FirstOrDefault(one => one.Contains(topic.Name));
+            foreach (string name in group ?? [topic.Name]) counts.TryAdd(name, existing[topic.Name]);
+        }
         foreach (RepartitionTopic topic in RepartitionTopics) counts.TryAdd(topic.Name, topic.Upstream.Max(name => counts[name]));
 
         // Only groups that consist of repartition topics can still differ.

@@ -1,0 +1,118 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Numerics;
+using Sluice.Streams;
+using Xunit;
+
+namespace Sluice.StreamsTests.Operators;
+
+public sealed class StoredTypesTests
+{
+    private static readonly Comparer<long> Descending = Comparer<long>.Create((one, other) => other.CompareTo(one));
+
+    [Fact]
+    public async Task An_aggregate_keeps_the_comparers_of_its_seed_and_stays_plain_JSON()
+    {
+        ImmutableSortedSet<long> immutable = ImmutableSortedSet<long>.Empty.WithComparer(Descending);
+        Assert.Equal("[9,7]", await FoldAsync(() => new SortedSet<long>(Descending), KeepTwo));
+        Assert.Equal("[1,5,7,9]", await FoldAsync<ISet<long>>(() => new SortedSet<long>(), (set, number) => set.Add(number)));
+        Assert.Equal(
+            """{"high":[9,7],"low":[1,5]}""",
+            await FoldAsync(() => new Ends(new(Descending), []), (ends, n) => Array.ForEach([ends.High, ends.Low], of => KeepTwo(of, n))));
+        Assert.Equal(
+            """{"a":7}""",
+            await FoldAsync(() => new Dictionary<string, long>(StringComparer.OrdinalIgnoreCase), (all, n) => all[n > 5 ? "A" : "a"] = n));
+        Assert.Equal(
+            "[9,7,5,1]",
+            await StoreAsync(all => all.GroupByKey().Aggregate("s", () => immutable, (set, n) => set.Add(n))));
+    }
+
+    [Fact]
+    public async Task The_state_of_a_handler_keeps_the_comparers_of_its_initializers_also_for_items_without_an_order() => Assert.Equal(
+        """{"best":[{"points":9},{"points":7}],"fixed":[{"points":9},{"points":7}]}""",
+        await StoreAsync(numbers => numbers.Process<Board>("s", (number, board) =>
+        {
+            board.Value ??= new();
+            KeepTwo(board.Value.Best, new Score(number));
+            KeepTwo(board.Value.Fixed, new Score(number));
+        })));
+
+    [Fact]
+    public void What_would_be_lost_is_found_without_a_record()
+    {
+        Assert.Matches("loses its comparer", FindProblem(() => new List<SortedSet<long>> { new(Descending) }));
+        Assert.Matches("Use a SortedSet", FindProblem(() => new PriorityQueue<long, long>()));
+        Assert.Matches("BigInteger would lose", FindProblem(() => new List<BigInteger>()));
+        Assert.Matches("IComparable can't be created", FindProblem(() => (1, (IComparable)1)));
+        Assert.Null(FindProblem(() => new Optional(null)));
+        Assert.Null(FindProblem(() => new List<HashSet<string>> { new(StringComparer.Ordinal) }));
+    }
+
+    [Fact]
+    public async Task A_pair_is_repartitioned_with_the_serde_of_its_side_but_is_refused_for_an_output()
+    {
+        var driver = new TopologyDriver(streams => Pairs(streams).GroupBy("by-right", pair => pair.Right)
+            .Aggregate("s", () => new List<BigInteger>(), (all, pair) => [.. all, pair.Left])
+            .Select(all => string.Join('+', all)).To("out"));
+        await driver.PipeAsync("rows", "a", "north");
+        await driver.PipeAsync("in", "a", 5L);
+        driver.Restart();
+        await driver.PipeAsync("in", "a", 9L);
+
+        Assert.Equal("5 5+9", driver.Text("out"));
+        Assert.Empty(driver.Topology.TypeProblems);
+        Assert.Matches("other programs", new TopologyDriver(streams => Pairs(streams).To("out")).Topology.TypeProblems["out"]);
+
+        static KStream<string, Joined<BigInteger, string>> Pairs(StreamsBuilder streams) =>
+            streams.From<string, BigInteger>("in", valueSerde: new BigSerde()).Join(streams.Table<string, string>("rows"));
+    }
+
+    private static void KeepTwo<T>(SortedSet<T> set, T item)
+    {
+        set.Add(item);
+        if (set.Count > 2) set.Remove(set.Max!);
+    }
+
+    private static string? FindProblem<T>(Func<T> seed) =>
+        new TopologyDriver(streams => streams.From<string, long>("in").GroupByKey().Aggregate("s", seed, (sum, _) => sum))
+            .Topology.TypeProblems.Values.SingleOrDefault();
+
+    private static Task<string?> FoldAsync<T>(Func<T> seed, Action<T, long> add) =>
+        StoreAsync(numbers => numbers.GroupByKey().Aggregate("s", seed, (sum, number) =>
+        {
+            add(sum, number);
+            return sum;
+        }));
+
+    /// <summary>Returns what the store has after 5, 9, 1 and 7.</summary>
+    private static async Task<string?> StoreAsync(Action<KStream<string, long>> define)
+    {
+        var driver = new TopologyDriver(streams => define(streams.From<string, long>("in")));
+        Assert.Empty(driver.Topology.TypeProblems);
+        foreach (long number in (long[])[5, 9, 1, 7]) await driver.PipeAsync("in", "a", number);
+        Assert.Null(driver.Core.Failure);
+        driver.Commit();
+        return driver.Values<string>("app-s-changelog")[^1];
+    }
+
+    private sealed record Ends(SortedSet<long> High, SortedSet<long> Low);
+
+    private sealed record Score(long Points);
+
+    private sealed record Optional(IComparable? Extra);
+
+    private sealed class Board
+    {
+        public SortedSet<Score> Best { get; set; } = new(Comparer<Score>.Create((one, other) => other.Points.CompareTo(one.Points)));
+
+        public SortedSet<Score> Fixed { get; } = new(Comparer<Score>.Create((one, other) => other.Points.CompareTo(one.Points)));
+    }
+
+    private sealed class BigSerde : ISerde<BigInteger>
+    {
+        public void Serialize(BigInteger data, IBufferWriter<byte> writer, SerializationContext context) =>
+            writer.Write(data.ToByteArray(isBigEndian: true));
+
+        public BigInteger Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context) => new(data, isBigEndian: true);
+    }
+}
