@@ -30,8 +30,9 @@ public partial class KStream<TKey, TValue>
         Func<StreamRecord<TKey, TValue>, string> findTopic, bool takesTombstones, ISerde<TKey>? keySerde, ISerde<TValue>? valueSerde)
     {
         const int MaxCheckedNames = 1024;
-        ISerde<TKey> keys = keySerde ?? Flow.Keys;
-        ISerde<TValue> values = valueSerde ?? Flow.Values;
+        const string AnyTopic = "that a function names";
+        ISerde<TKey> keys = Flow.Graph.Serdes.RequireWritable(AnyTopic, keySerde ?? Flow.Keys);
+        ISerde<TValue> values = Flow.Graph.Serdes.RequireWritable(AnyTopic, valueSerde ?? Flow.Values);
         Flow.Step.Then<TKey, TValue>((task, _) =>
         {
             var sink = new Sink<TKey, TValue>(task, topic: "", keys, values);

@@ -49,7 +49,7 @@ public sealed partial class WindowedStream<TKey, TValue>
             return aggregate.Receive;
         }, _windows.Layout);
         step.Closing = new(_windows.GraceMs, _windows.SizeMs, _windows.AdvanceMs);
-        if (_windows.Kind != WindowKind.Session) _flow.Graph.WindowSizesMs[name] = _windows.SizeMs;
+        _flow.Graph.Windows[name] = _windows;
         step.Label = $"{label} in {_windows.Layout}";
         return new(new(step, _windows.KeySerde(_flow.Keys), fold.Serde), name, _windows, _flow.Keys);
     }

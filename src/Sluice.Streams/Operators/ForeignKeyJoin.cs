@@ -39,6 +39,7 @@ internal sealed class ForeignKeyJoin<TKey, TLeft, TForeignKey, TRight>(
         var responding = graph.Add<TKey, ReadOnlyMemory<byte>>([subscriptions, right.Step], (task, outlet) => task.OutletOf(subscriptions)
             .Read(new Subscriptions<TKey, TForeignKey, TRight>(task, store, _format, task.OutletOf(right.Step), outlet).Receive));
         graph.AddStore(responding.Labeled("Respond"), new(store, StoreKind.Window) { IsTimeOrdered = true });
+        graph.RequireAllRows(responding, subscriptions);
         graph.LookedUpTopics.UnionWith(right.Step.Sources);
         var responses = graph.AddRepartition(responding, name + "-response", _format.Keys, bytes);
 

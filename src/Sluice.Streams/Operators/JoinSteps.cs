@@ -34,6 +34,8 @@ internal static class JoinSteps
         step.Label = LabelOf(rule.Kind);
         graph.AddStore(step, new(rule.LeftStore, StoreKind.JoinBuffer) { RetentionMs = rule.RetentionMs });
         graph.AddStore(step, new(rule.RightStore, StoreKind.JoinBuffer) { RetentionMs = rule.RetentionMs });
+        graph.RequireStorable(rule.LeftStore, left.Values);
+        graph.RequireStorable(rule.RightStore, right.Values);
         if (rule.Kind != JoinKind.Inner) graph.AddStore(step, new(rule.UnmatchedStore, StoreKind.Unmatched) { IsTimeOrdered = true });
         return new(step, keys, ValueSerde: null);
     }

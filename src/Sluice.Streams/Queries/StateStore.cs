@@ -117,9 +117,7 @@ internal sealed class StateStore<TKey, TValue> : IStateStore<TKey, TValue>
 
     private DateTimeOffset StartOf(Cell cell) => EventTime.ToDate(_store.Kind == StoreKind.Session ? cell.Tag : cell.Time);
 
-    /// <summary>The time of a session is its end, and it has no size.</summary>
-    private Windowed<TKey> WindowOf(TKey key, Cell cell) =>
-        new(key, StartOf(cell), EventTime.ToDate(cell.Time + _context.Topology.WindowSizesMs.GetValueOrDefault(_store.Name)));
+    private Windowed<TKey> WindowOf(TKey key, Cell cell) => _context.Topology.Windows[_store.Name].At(key, cell.Time, cell.Tag);
 
     private TValue ReadValue(Cell cell) =>
         _values.Deserialize(cell.Value, false, new(MessageComponentType.Value, _changelog, Headers.Empty));

@@ -54,7 +54,7 @@ internal sealed class StepChecks(
     private async Task<string?> FindWrittenAsync(IEnumerable<string> topics, CancellationToken cancellationToken)
     {
         var partitions =
-            from topic in topics.Where(found.ContainsKey)
+            from topic in topics.Intersect(found.Keys)
             from number in Enumerable.Range(0, found[topic].Partitions.Count)
             select new TopicPartition(topic, number);
         var ends = await TaskStart.ListAsync(context, partitions, OffsetSpec.Latest, cancellationToken).ConfigureAwait(false);

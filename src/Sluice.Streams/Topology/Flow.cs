@@ -44,7 +44,7 @@ internal sealed record Flow<TKey, TValue>(
         Graph.AddStore(step, store);
         Graph.StoreSerdes[store.Name] = (keys, states);
         Graph.RequireStorable(store.Name, states);
-        if (default(TValue) is IChange) Graph.RequireAllRows(step);
+        if (default(TValue) is IChange) Graph.RequireAllRows(step, Step);
         return step;
     }
 }

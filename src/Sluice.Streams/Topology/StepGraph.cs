@@ -20,7 +20,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     private readonly List<RepartitionTopic> _repartitions = [];
     private readonly List<IReadOnlySet<string>> _keyed = [];
     private readonly List<IReadOnlySet<string>> _joined = [];
-    private readonly List<Step> _derived = [];
+    private readonly List<DerivedStore> _derived = [];
 
     // Stores are folders too, and some file systems ignore case.
     private readonly HashSet<string> _internalTopics = new(StringComparer.OrdinalIgnoreCase);
@@ -31,7 +31,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
 
     public IServiceProvider Services => services;
 
-    public Dictionary<string, long> WindowSizesMs { get; } = [];
+    public Dictionary<string, TimeWindows> Windows { get; } = [];
 
     public Dictionary<string, (object Keys, object Values)> StoreSerdes { get; } = [];
 
@@ -120,7 +120,9 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
         _steps.SelectMany(step => step.Stores).First(one => one.Name == store).ChangelogTopic(application), values);
 
     /// <summary>Makes the start refuse a step with a store if it is new, and the tables before it have rows already.</summary>
-    public void RequireAllRows(Step step) => _derived.Add(step);
+    /// <param name="rows">The step that brings these rows to it.</param>
+    public void RequireAllRows(Step step, Step rows) =>
+        _derived.Add(new(step.Stores[0].Name, step.Stores[0].ChangelogTopic(application), step.Sources, [.. FindTablesBefore(rows)]));
 
     public Topology Build()
     {
@@ -135,10 +137,9 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
             RepartitionTopics = _repartitions,
             CopartitionGroups = Unite(_keyed),
             JoinedTopics = _joined,
-            DerivedStores = _derived.ConvertAll(step => new DerivedStore(
-                step.Stores[0].Name, step.Stores[0].ChangelogTopic(application), step.Sources, [.. FindTablesBefore(step).Distinct()])),
+            DerivedStores = _derived,
             TypeProblems = Serdes.FindProblems(),
-            WindowSizesMs = WindowSizesMs,
+            Windows = Windows,
             StoreSerdes = StoreSerdes,
             GlobalTables = GlobalTables,
         };

@@ -27,8 +27,8 @@ internal sealed class Topology
     /// <summary>For each internal topic or output that can't hold its keys or values, the reason and the remedy.</summary>
     public required IReadOnlyDictionary<string, string> TypeProblems { get; init; }
 
-    /// <summary>For each store of windows with a fixed size, that size.</summary>
-    public required IReadOnlyDictionary<string, long> WindowSizesMs { get; init; }
+    /// <summary>The windows of each store that has some.</summary>
+    public required IReadOnlyDictionary<string, TimeWindows> Windows { get; init; }
 
     /// <summary>For each store that can be queried, its two <see cref="ISerde{T}"/>.</summary>
     public required IReadOnlyDictionary<string, (object Keys, object Values)> StoreSerdes { get; init; }
