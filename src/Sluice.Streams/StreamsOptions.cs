@@ -15,10 +15,10 @@ public sealed partial class StreamsOptions
     public TimeSpan CommitInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// How long records wait for a partition that makes no progress, if their results meet in windows, joins or timers after a repartition.
-    /// With zero, tasks never wait for each other, and a backlog can become late.
+    /// How long windows, joins and timers after a repartition wait for a partition that has lag and makes no progress. Afterwards, its
+    /// records can be late. The default is infinite. With zero, there are no watermarks, and a backlog can become late.
     /// </summary>
-    public TimeSpan PaceTimeout { get; set; } = TimeSpan.FromMinutes(1);
+    public TimeSpan PaceTimeout { get; set; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>How many other instances keep a copy of each task's state, so that they can take over without a restore.</summary>
     public int Standbys { get; set; }

@@ -9,4 +9,7 @@ namespace Sluice.Streams.Assignment;
 internal sealed record MemberReport(string? Endpoint, int Standbys, Dictionary<int, long> Positions, int[] CaughtUp, int Joins = 0)
 {
     public static MemberReport Empty { get; } = new(null, 0, [], []);
+
+    /// <summary>False for release 0.4.0, which reads repartition topics only in the order of their offsets.</summary>
+    public bool KnowsWatermarks { get; init; }
 }

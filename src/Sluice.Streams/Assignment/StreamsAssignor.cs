@@ -28,7 +28,8 @@ internal sealed class StreamsAssignor(TimeProvider time) : IPartitionAssignor
     public void OnConfirmed(TimeSpan sessionLeft) =>
         Volatile.Write(ref _confirmedUntilTicks, (time.GetElapsedTime(_start) + sessionLeft).Ticks);
 
-    public ReadOnlyMemory<byte> GetUserData() => JsonSerializer.SerializeToUtf8Bytes(Report, AssignmentJson.Default.MemberReport);
+    public ReadOnlyMemory<byte> GetUserData() =>
+        JsonSerializer.SerializeToUtf8Bytes(Report with { KnowsWatermarks = true }, AssignmentJson.Default.MemberReport);
 
     public IReadOnlyDictionary<string, AssignorResult> Assign(
         IReadOnlyList<AssignorMember> members, IReadOnlyDictionary<string, int> partitionCounts)
@@ -53,7 +54,10 @@ internal sealed class StreamsAssignor(TimeProvider time) : IPartitionAssignor
                 from topic in member.Topics
                 where number < partitionCounts[topic]
                 select new TopicPartition(topic, number);
-            var orders = new MemberOrders([.. candidate.Active], [.. candidate.Standby], [.. candidate.WarmUp], endpoints);
+            var orders = new MemberOrders([.. candidate.Active], [.. candidate.Standby], [.. candidate.WarmUp], endpoints)
+            {
+                AllKnowWatermarks = Array.TrueForAll(candidates, static other => other.Report.KnowsWatermarks),
+            };
             results[member.MemberId] =
                 new AssignorResult([.. partitions], JsonSerializer.SerializeToUtf8Bytes(orders, AssignmentJson.Default.MemberOrders));
         }

@@ -46,6 +46,7 @@ public sealed partial class WindowedStream<TKey, TValue>
                 _ => new SessionAggregate<TKey, TValue, TSum>(task, store, outlet, _windows, fold),
             };
             outlet.Find = aggregate.Find;
+            task.Time.Follow(aggregate.Advance);
             return aggregate.Receive;
         }, _windows.Layout);
         step.Closing = new(_windows.GraceMs, _windows.SizeMs, _windows.AdvanceMs);

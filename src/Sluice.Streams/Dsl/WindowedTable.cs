@@ -18,7 +18,7 @@ public sealed partial class WindowedTable<TKey, TValue> : KTable<Windowed<TKey>,
     /// <summary>The results that are still to be sent have a store of their own, in which nothing expires.</summary>
     private string PendingStore => Name + "-final";
 
-    /// <summary>Returns one final result for each window, when a later record has closed it.</summary>
+    /// <summary>Returns one final result for each window, when it has closed.</summary>
     public KStream<Windowed<TKey>, TValue> WhenClosed()
     {
         if (_closed is not null) return _closed;
@@ -31,11 +31,13 @@ public sealed partial class WindowedTable<TKey, TValue> : KTable<Windowed<TKey>,
     {
         Store<TKey, TValue> pending = task.State.Get(PendingStore, _keys, Flow.Values);
         Mark closedUpTo = task.Marks.Get(Name);
-        task.EventTimeWork.Add(new DueEntries<TKey>(pending.Raw, _keys, () => closedUpTo.Value, (key, cell) =>
+        var closed = new DueEntries<TKey>(pending.Raw, _keys, () => closedUpTo.Value, (key, cell) =>
         {
             TValue result = pending.Raw.Deserialize(Flow.Values, MessageComponentType.Value, cell.Value);
             outlet.Send(new(new(_windows.At(key, cell.Time, cell.Tag)), new(result), cell.Timestamp, Headers.Empty));
-        }));
+        });
+        task.EventTimeWork.Add(closed);
+        task.Time.Hold(closed.FindFirstTime);
         return (in item) =>
         {
             (long time, long tag) = _windows.Locate(item.Key.Value);

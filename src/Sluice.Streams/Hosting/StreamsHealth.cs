@@ -8,17 +8,20 @@ internal sealed class StreamsHealth(StreamsApplication application) : IHealthChe
     public static (HealthStatus Health, string Reason) Judge(StreamsApplication application, StreamsStatus status)
     {
         string? setback = application.Loop?.Watch.FindSetback();
+        string held = application.Loop?.Watch.DescribeHolder(TimeSpan.Zero) is { } sentence ? $" {sentence}" : "";
         return status switch
         {
             { State: StreamsState.Failed } => (HealthStatus.Unhealthy, "The application has failed. Its log says why."),
             { State: StreamsState.Stopped } => (HealthStatus.Unhealthy, "The application has stopped."),
             { State: StreamsState.Starting } => (HealthStatus.Unhealthy, setback ?? $"The application waits for {application.Awaited}"),
             _ when application.Loop?.Watch.Hangs == true => (HealthStatus.Unhealthy, "A handler hangs beyond max.poll.interval.ms."),
-            { Blocked: [var first, ..] } => (HealthStatus.Degraded, $"The task of {first} can't get past a failure. The log says why."),
+            { Blocked: [var first, ..] } =>
+                (HealthStatus.Degraded, $"The task of {first} can't get past a failure. The log says why.{held}"),
             _ when setback is not null => (HealthStatus.Degraded, setback),
             { State: StreamsState.Restoring } =>
                 (HealthStatus.Degraded, $"Tasks are being restored. At least {status.RestoreRemaining} offsets are left to read."),
-            _ when status.Lag > application.Context.Options.LagDegraded => (HealthStatus.Degraded, $"The lag is {status.Lag} records."),
+            _ when status.Lag > application.Context.Options.LagDegraded =>
+                (HealthStatus.Degraded, $"The lag is {status.Lag} records.{held}"),
             _ => (HealthStatus.Healthy, $"The tasks of {status.Partitions.Count} partitions run."),
         };
     }
@@ -33,6 +36,7 @@ internal sealed class StreamsHealth(StreamsApplication application) : IHealthChe
             ["standbys"] = status.StandbyPartitions.Count,
             ["restoreRemaining"] = status.RestoreRemaining,
             ["blocked"] = string.Join(',', status.Blocked),
+            ["windowsHeldBy"] = string.Join(',', status.WindowsHeldBy),
             ["dropped"] = status.Dropped.Values.Sum(),
             ["wrongPartition"] = status.WrongPartition,
             ["deadLettered"] = status.DeadLettered,

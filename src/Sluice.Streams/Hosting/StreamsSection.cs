@@ -19,6 +19,7 @@ internal static class StreamsSection
         ["StateDirectory"] = static (options, text) => options.StateDirectory = text,
         ["CommitInterval"] = static (options, text) => options.CommitInterval = ToDuration(text),
         ["PaceTimeout"] = static (options, text) => options.PaceTimeout = ToDuration(text),
+        ["IdleClockDelay"] = static (options, text) => options.IdleClockDelay = ToDuration(text),
         ["Standbys"] = static (options, text) => options.Standbys = ToNumber(text),
         ["Endpoint"] = static (options, text) => options.Endpoint = text,
         ["AllowStaleQueries"] = static (options, text) => options.AllowStaleQueries = ToFlag(text),
@@ -83,7 +84,9 @@ internal static class StreamsSection
     {
         RetryOptions retry = options.Retry;
         if (!IsUsable(options.CommitInterval)) yield return "CommitInterval must be between 0 ms and 49 days.";
-        if (!IsUsable(options.PaceTimeout)) yield return "PaceTimeout must be between 0 ms and 49 days.";
+        if (!IsUsable(options.PaceTimeout) && options.PaceTimeout != Timeout.InfiniteTimeSpan)
+            yield return "PaceTimeout must be between 0 ms and 49 days, or Infinite.";
+        if (options.IdleClockDelay is { } delay && !IsUsable(delay)) yield return "IdleClockDelay must be between 0 ms and 49 days.";
         if (options.Standbys < 0) yield return $"Standbys is {options.Standbys}, but must be at least 0.";
         if (options.ReplicationFactor < 1) yield return $"ReplicationFactor is {options.ReplicationFactor}, but must be at least 1.";
         if (options.StateDirectory is "") yield return "StateDirectory is empty. Name a folder, or remove the setting.";

@@ -47,5 +47,10 @@ public sealed record StreamsStatus
     /// <summary>The input partitions whose tasks can't get past a failure.</summary>
     public IReadOnlyList<TopicPartition> Blocked { get; init; } = [];
 
+    /// <summary>
+    /// For each repartition before windows, joins or timers, the partition with lag that is furthest behind in time, on any instance.
+    /// </summary>
+    public IReadOnlyList<TopicPartition> WindowsHeldBy { get; init; } = [];
+
     public Exception? LastError { get; init; }
 }

@@ -13,6 +13,9 @@ internal sealed class DueEntries<TKey>(RawStore store, ISerde<TKey> keys, Func<l
 
     public bool FindDue() => store.TrySeek(EntryId.Min, dueUpTo(), out _due);
 
+    /// <summary>Returns the time of the first entry, due or not, or <see cref="long.MaxValue"/>.</summary>
+    public long FindFirstTime() => store.TrySeek(EntryId.Min, EventTime.Max, out RawEntry first) ? first.Cell.Time : long.MaxValue;
+
     public void Remove() => store.Delete(_due.Key, _due.Cell.Time, _due.Cell.Tag, _due.Cell.Timestamp);
 
     public void Run() => run(store.Deserialize(keys, MessageComponentType.Key, _due.Key), _due.Cell);

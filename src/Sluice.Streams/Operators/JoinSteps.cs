@@ -59,6 +59,7 @@ internal static class JoinSteps
             });
         });
         stream.Graph.Copartition(step.Labeled(LabelOf(kind)));
+        step.TimeParent = stream.Step;
         stream.Graph.LookedUpTopics.UnionWith(table.Flow.Step.Sources);
         return new(step, stream.KeySerde, ValueSerde: null);
     }

@@ -30,9 +30,14 @@ internal sealed class KeyProcessor<TKey, TValue, TState, TResult> : IHandlerCall
         if (plan.OnTimer is not null)
         {
             (timers, clockTimers) = (task.State.GetRaw(plan.TimerStore), task.State.GetRaw(plan.ClockTimerStore));
-            task.EventTimeWork.Add(new DueEntries<TKey>(timers, plan.Keys, () => task.StreamTime.Value, FireTimer));
-            task.ClockWork.Add(
-                new DueEntries<TKey>(clockTimers, plan.Keys, () => task.Clock.GetUtcNow().ToUnixTimeMilliseconds(), FireClockTimer));
+            var byEvents = new DueEntries<TKey>(timers, plan.Keys, () => task.StreamTime.Value, FireTimer);
+            task.EventTimeWork.Add(byEvents);
+            task.Time.Hold(byEvents.FindFirstTime);
+            task.Time.Follow(watermark => task.StreamTime.Raise(Math.Min(watermark, task.Time.FindNextRecord())));
+
+            var byClock = new DueEntries<TKey>(clockTimers, plan.Keys, task.Time.ReadClock, FireClockTimer);
+            task.ClockWork.Add(byClock);
+            task.Time.ClockTimers.Add(byClock.FindFirstTime);
         }
         _call = new HandlerCall(task, plan.Name, store.Committed.Partition.Partition, timers, clockTimers);
         _context = new(_call, outlet);

@@ -27,7 +27,11 @@ internal sealed class StreamJoin<TKey, TLeft, TRight>
         _streamTime = task.Marks.Get(rule.LeftStore);
         task.Marks.RequireLayout($"join {rule.Name}", $"the kind {rule.Kind}");
         if (rule.Kind != JoinKind.Inner)
+        {
             task.EventTimeWork.Add(_unmatched = new UnmatchedRecords(task, rule, outlet.ReachesHandler, SendAlone));
+            task.Time.Hold(_unmatched.FindFirstTime);
+            task.Time.Follow(_unmatched.Advance);
+        }
 
         Func<Maybe<TLeft>, Maybe<TRight>, Maybe<Joined<TLeft, TRight>>> fromLeft = JoinSteps.Pair;
         Func<Maybe<TRight>, Maybe<TLeft>, Maybe<Joined<TLeft, TRight>>> fromRight = (own, partner) => JoinSteps.Pair(partner, own);
@@ -49,7 +53,8 @@ internal sealed class StreamJoin<TKey, TLeft, TRight>
         }
 
         // A late record still gets the partners that are left, but it may have missed others.
-        if (item.Time <= _rule.ClosedUpTo(own.IsLeft, streamTime) || item.Time < own.Store.Raw.LiveFrom())
+        long closedUpTo = _rule.ClosedUpTo(own.IsLeft, Math.Max(streamTime, _unmatched?.LastRound ?? -1));
+        if (item.Time <= closedUpTo || item.Time < own.Store.Raw.LiveFrom())
             _task.Drop(DropReason.Late, _rule.Name, item.Time);
         if (item.Time == streamTime) _unmatched?.Release(own.IsLeft, streamTime);
 

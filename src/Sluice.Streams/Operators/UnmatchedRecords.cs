@@ -32,6 +32,14 @@ internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, bool rea
         Tag = (2L * UnmatchedList.Count(_due.Cell.Value)) + _due.Cell.Tag,
     };
 
+    public long LastRound => _lastRound.Value;
+
+    /// <summary>Returns the time of the oldest record, or <see cref="long.MaxValue"/>.</summary>
+    public long FindFirstTime() => _store.TrySeek(EntryId.Min, EventTime.Max, out RawEntry first) ? first.Cell.Time : long.MaxValue;
+
+    /// <summary>Each watermark begins a round.</summary>
+    public void Advance(long watermark) => _lastRound.Raise(watermark);
+
     public void Add(bool isLeft, ReadOnlySpan<byte> key, long time, ReadOnlySpan<byte> value)
     {
         byte side = isLeft ? Left : Right;
@@ -52,7 +60,7 @@ internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, bool rea
     {
         // Nothing is awaited at the first start, and after a tool has reset the offsets.
         if (_awaited.Value >= 0 && _awaited.Value > rule.ClosedUpTo(isLeft, streamTime)) return;
-        _lastRound.Value = streamTime;
+        _lastRound.Raise(streamTime);
         _awaited.Value = (rule.Kind == JoinKind.Outer ? FindTimeAfterBothSides() : null) ?? FindLastTime();
 
         // Handlers run later, when a failure could no longer be traced to its inner unit.

@@ -29,6 +29,8 @@ internal abstract class WindowAggregate<TKey, TValue, TSum>(
         if (!Add(item, closedUpTo)) task.Drop(DropReason.Late, _name, item.Time);
     }
 
+    public void Advance(long watermark) => _closedUpTo.Raise(windows.ClosedUpTo(watermark));
+
     public Maybe<TSum> Find(Windowed<TKey> window, out long timestamp)
     {
         (long time, long tag) = windows.Locate(window);

@@ -66,8 +66,8 @@ internal sealed class FailedUnits(StreamsContext context, StreamTask task, TaskC
         return true;
     }
 
-    private bool IsStillWaiting(WorkUnit unit) =>
-        unit.Key is null && core.Inputs.Any(input => input.Topic == unit.Source && input.NextOffset <= unit.Position);
+    private bool IsStillWaiting(WorkUnit unit) => unit.Key is null
+        && core.Inputs.Any(input => input.Topic == unit.Source && input.Count > 0 && input.Head.Offset == unit.Position);
 
     private async ValueTask<bool> TryGiveUpAsync(TaskFailure failure, History history, CancellationToken cancellationToken)
     {

@@ -1,24 +1,36 @@
 using Sluice.Hosting.Listeners;
 using Sluice.Streams.Tasks;
+using Sluice.Streams.Watermarks;
 
 namespace Sluice.Streams.Runtime;
 
-/// <summary>Brings the records of a partition to its task, and pauses the partition while too many of them wait.</summary>
+/// <summary>Brings the records and watermarks of a partition to its task, and pauses the partition while too many records wait.</summary>
 internal sealed class InputFeed
 {
     private const int MaxRecords = 4096;
     private const int MaxBytes = 512 << 10;
 
     private readonly RawConsumer _consumer;
+    private readonly WatermarkPolls _polls;
+    private readonly bool _needsSorting;
+    private readonly long _capacityBytes;
+    private (long End, long Poll) _known; // The records before this end were written before this poll began.
     private long _recordBytes; // the average of those that wait
     private bool _isPaused;
 
-    public InputFeed(RawConsumer consumer, TaskInput input, TopicPartitionOffset start, bool isInternal)
+    public InputFeed(StreamsContext context, RawConsumer consumer, TaskInput input, TopicPartitionOffset start)
     {
-        (_consumer, Input, Id, IsInternal) = (consumer, input, start.TopicPartition, isInternal);
+        (_consumer, _polls, Input, Id) = (consumer, context.Watermarks, input, start.TopicPartition);
+        IsInternal = !context.Topology.InputTopics.Contains(input.Topic);
+        _needsSorting = _polls.Plan.IsSorted(input.Topic);
+        _capacityBytes = LeadBudget.FindCapacity(context.PartitionCounts[input.Topic]);
         Committed = start.Offset.Value;
         input.Resume(Committed, start.Metadata);
         input.HasLag = true;
+
+        // Whatever the topology and the options are now, the records that an earlier owner has taken out of turn must not come again.
+        SortCursor cursor = SortCursor.Read(start.Metadata);
+        if (cursor.Reach > Committed) Sorter = new RecordSorter(Committed, cursor);
         consumer.Seek(start);
         consumer.Resume(Id);
     }
@@ -35,57 +47,87 @@ internal sealed class InputFeed
     /// <summary>The offsets that are not processed yet, or null before the first fetch.</summary>
     public long? Lag { get; private set; }
 
-    /// <summary>The partition is known to have all offsets before this one.</summary>
-    public long End { get; private set; }
+    public InputWatermarks Watermarks { get; } = new();
+
+    /// <summary>Null while records go to the task in the order of their offsets.</summary>
+    public RecordSorter? Sorter { get; private set; }
+
+    /// <summary>The time of the oldest record that waits for the watermark, or <see cref="long.MaxValue"/>.</summary>
+    public long OldestHeldTime => Sorter?.OldestTime ?? long.MaxValue;
+
+    /// <summary>True if it holds clearly more than all writers together can be ahead.</summary>
+    public bool IsOverfull => Sorter is { Count: > MaxRecords } sorter && sorter.Bytes > 2 * _capacityBytes;
+
+    public bool IsAtEnd => Input is { Count: 0, HasLag: false } && Sorter is not { Count: > 0 } && Watermarks.Next is null;
+
+    /// <summary>While records wait in the sorter, only their processing moves the offset.</summary>
+    public bool HasMoved => (Sorter is null || Sorter.Count + Input.Count == 0) && Input.NextOffset != Committed;
+
+    private bool Sorts => _needsSorting && _polls.AllKnowWatermarks;
+
+    public (long Offset, SortCursor Cursor) FindPosition() => Sorter?.FindPosition(Input.Count) ?? (Input.NextOffset, SortCursor.None);
 
     public void Add(ReadOnlySpan<RawResult> records)
     {
-        long bytes = _recordBytes * Input.Count;
+        if (Sorter is null && Sorts && Input.Count == 0) Sorter = new RecordSorter(Input.NextOffset, SortCursor.None);
+        if (records[^1].Offset.Value >= _known.End) _known = (_consumer.GetProgress(Id)!.Value.End.Value, _polls.NextNumber);
+        int waiting = Input.Count + (Sorter?.Count ?? 0);
+        long bytes = _recordBytes * waiting;
         foreach (ref readonly RawResult record in records)
         {
             // As in a listener, a dead letter that is replayed has the time of its event again.
             long timestamp = (IsInternal ? null : FailureHeaders.FindOriginalTime(record.Headers)) ?? record.Timestamp.UnixMilliseconds;
-            Input.Add(new InputRecord(record.Offset.Value, timestamp, record.Key, record.Value, record.Headers));
+            Headers headers = record.Headers;
+            long order = IsInternal ? OrderHeader.Take(ref headers, timestamp) : timestamp;
+            var input = new InputRecord(record.Offset.Value, timestamp, record.Key, record.Value, headers) { Poll = _known.Poll };
+            if (Sorter is null) Input.Add(input);
+            else Sorter.Add(input, order);
             bytes += record.SerializedSize;
         }
-        _recordBytes = bytes / Input.Count;
+        _recordBytes = bytes / (waiting + records.Length);
     }
 
-    /// <summary>Tells the task whether more records are known to come.</summary>
+    /// <summary>Gives the task what the watermark has passed, and tells it whether more records are known to come.</summary>
     public void Refresh()
     {
         PartitionProgress progress = _consumer.GetProgress(Id)!.Value;
+        long position = progress.Position.Value;
         Input.HasLag = !progress.IsAtEnd;
-        End = Math.Max(progress.End.Value, progress.Position.Value);
+        Watermarks.OnRead(position);
+        if (Sorter is { } sorter) Release(sorter, position);
+        if (!IsInternal || _polls.AllKnowWatermarks) Input.NextWatermark = Math.Min(Watermarks.Current.Close, OldestHeldTime);
 
         // Markers and aborted records count as done. Otherwise, the lag of the group would never reach zero.
-        if (Input.Count == 0) Input.NextOffset = Math.Max(Input.NextOffset, progress.Position.Value);
-        Lag = progress.End.IsSpecial ? null : Math.Max(0, progress.End.Value - Input.NextOffset);
-    }
-
-    /// <summary>Returns the time of the first record, or null if there is none or if it can't be read.</summary>
-    public long? FindNextTime()
-    {
-        if (Input.Count == 0) return null;
-        try
-        {
-            if (Input.HeadTime < 0) Input.ReadHead();
-            return Input.HeadTime;
-        }
-#pragma warning disable CA1031 // The task reads the record again, and reports the failure.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return null;
-        }
+        int waiting = Input.Count + (Sorter?.Count ?? 0);
+        if (waiting == 0) Input.NextOffset = Math.Max(Input.NextOffset, position);
+        long done = Sorter is null ? Input.NextOffset : position - waiting;
+        Lag = progress.End.IsSpecial ? null : Math.Max(0, progress.End.Value - done);
     }
 
     public void Throttle()
     {
-        bool isFull = _isPaused ? Input.Count > 0 : Input.Count >= MaxRecords || Input.Count * _recordBytes >= MaxBytes;
+        // Sorting begins and ends only while no record waits.
+        bool mustDrain = _isPaused || Sorts != (Sorter is not null);
+        bool isFull = mustDrain ? Input.Count > 0 : Input.Count >= MaxRecords || Input.Count * _recordBytes >= MaxBytes;
+        isFull |= Sorts && IsOverfull && Watermarks.Next is null;
         if (isFull == _isPaused) return;
         _isPaused = isFull;
         if (isFull) _consumer.Pause(Id);
         else _consumer.Resume(Id);
+    }
+
+    private void Release(RecordSorter sorter, long position)
+    {
+        sorter.SkipTo(position);
+        long upTo = Sorts ? Watermarks.Current.Release : long.MaxValue;
+        while (sorter.TryTake(upTo, out InputRecord record)) Input.Add(record);
+        if (!Sorts && !sorter.IsResuming && Input.Count == 0) Sorter = null;
+        if (!IsOverfull || Watermarks.Next is not { } next) return;
+
+        // A task that starts with a backlog has missed the watermarks in it. But the writers were never further apart than the capacity,
+        // so the oldest of more records than that is due. Only results that windows and timers send at once can exceed a writer's share.
+        bool isFar = (next.End - position) * (sorter.Bytes / sorter.Count) > 2 * _capacityBytes;
+        if (!isFar || _polls.Plan.HasBursts(Id.Topic)) return;
+        while (IsOverfull && sorter.TryTake(next.Watermark.Release, out InputRecord record)) Input.Add(record);
     }
 }

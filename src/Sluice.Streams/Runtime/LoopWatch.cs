@@ -1,9 +1,10 @@
+using Sluice.Streams.Operators;
 using Sluice.Streams.State;
 
 namespace Sluice.Streams.Runtime;
 
 /// <summary>Tells other threads how the loop is doing. It takes no lock, so it also answers while a handler hangs.</summary>
-internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Pacer[] pacers, Upkeep upkeep, StateFolder folder)
+internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Upkeep upkeep, StateFolder folder)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
@@ -27,7 +28,7 @@ internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Pacer[] p
 
     public long BeginTurn() => Interlocked.Increment(ref _turn);
 
-    public void OnIdle(long turn) => Volatile.Write(ref _idleTurn, turn);
+    public void OnIdle(long turn) => Volatile.Write(ref _idleTurn, Math.Max(_idleTurn, turn));
 
     public void OnTrouble(string action, Exception failure)
     {
@@ -76,7 +77,16 @@ internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Pacer[] p
             StandbyLag = Sum(standbys.Select(static task => task.State.Remaining)),
             Lag = state == StreamsState.Running ? lag : null,
             Blocked = [.. active.Where(static task => task.IsBlocked).SelectMany(static task => task.Inputs)],
+            WindowsHeldBy = [.. context.Watermarks.Holders.Select(static holder => holder.Id)],
         };
+    }
+
+    /// <summary>Returns a sentence about a partition that has held up a watermark for a time without moving, or null.</summary>
+    public string? DescribeHolder(TimeSpan stall)
+    {
+        if (Array.Find(context.Watermarks.Holders, holder => holder.Stall >= stall) is not { } found) return null;
+        string where = found.Time < 0 ? "its start" : $"{EventTime.ToDate(found.Time):u}";
+        return $"Windows, joins and timers wait for {found.Id}, which is at {where}.";
     }
 
     /// <summary>Returns a sentence about the first setback, or null. It quotes no exception, because that may quote a record.</summary>
@@ -87,8 +97,7 @@ internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Pacer[] p
         if (context.Assignor is { Orders: not null, IsConfirmed: false }) return "The instance has lost contact with its group.";
         if (Array.Find(tasks.All, static task => task.Problem is not null) is { } failed)
             return $"The task {failed.Name} has started again after a failure. The log says why.";
-        if (Array.Exists(pacers, static pacer => pacer.Stall > ProgressInterval))
-            return "Records wait for partitions of other instances, which make no progress.";
+        if (DescribeHolder(ProgressInterval) is { } held) return $"{held} It makes no progress.";
         if (upkeep.Problem is { } chore) return $"The application can't {chore}. Its log says why.";
         return context.Tally.FindRecentLoss() ?? folder.Heap.Warning;
     }

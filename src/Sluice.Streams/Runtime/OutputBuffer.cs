@@ -31,20 +31,6 @@ internal sealed class OutputBuffer
         }
     }
 
-    /// <summary>Returns the records of several buffers, the oldest first as far as the order within each buffer allows.</summary>
-    public static IEnumerable<OutputRecord> Merge(IEnumerable<OutputBuffer> buffers)
-    {
-        var heads = new PriorityQueue<(OutputBuffer Buffer, int Index), long>(
-            from buffer in buffers where buffer.Count > 0 select ((buffer, 0), buffer._entries[0].Timestamp));
-        while (heads.TryDequeue(out var head, out _))
-        {
-            (OutputBuffer buffer, int index) = head;
-            long limit = heads.TryPeek(out _, out long next) ? next : long.MaxValue;
-            while (index < buffer.Count && buffer._entries[index].Timestamp <= limit) yield return buffer[index++];
-            if (index < buffer.Count) heads.Enqueue((buffer, index), buffer._entries[index].Timestamp);
-        }
-    }
-
     public string GetTopic(int index) => _entries[index].Topic;
 
     public void Add(in OutputRecord record)

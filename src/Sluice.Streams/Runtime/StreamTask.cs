@@ -43,18 +43,12 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
     /// <summary>True if it has failed twice in a row, so that it may be the cause.</summary>
     public bool IsSuspect => _failures >= 2;
 
-    /// <summary>Since when other tasks have waited to know the time of its next record, or null.</summary>
-    public TimeSpan? AwaitedSince { get; set; }
-
-    /// <summary>True if that has taken so long that the other tasks go on without it.</summary>
-    public bool IsGivenUp { get; set; }
-
     /// <summary>Makes it active with these inputs, or a standby if there are none.</summary>
     public void Assign(TopicPartition[] inputs)
     {
         if (_cancellation is not null && inputs.SequenceEqual(Inputs)) return;
         consumer.Pause([.. Inputs.Intersect(consumer.Assignment)]);
-        (Inputs, AwaitedSince, IsGivenUp) = (inputs, null, false);
+        Inputs = inputs;
         OnProgress();
         Begin(TimeSpan.Zero);
     }

@@ -32,6 +32,8 @@ internal sealed record StreamsContext(
 
     public InstanceTally Tally { get; } = new(Log, Time);
 
+    public WatermarkPolls Watermarks => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
+
     /// <summary>The counts of the input and repartition topics. It is empty until they are verified, and only ever replaced.</summary>
     public IReadOnlyDictionary<string, int> PartitionCounts { get; set; } = new Dictionary<string, int>();
 

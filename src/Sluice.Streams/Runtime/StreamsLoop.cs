@@ -17,7 +17,6 @@ internal sealed class StreamsLoop : IAsyncDisposable
     private readonly RawConsumer _consumer;
     private readonly TransactionWriter _writer;
     private readonly Upkeep _upkeep;
-    private readonly Pacer[] _pacers;
     private readonly CancellationToken _aborting;
     private readonly RawResult[] _records = new RawResult[1024];
     private TimeSpan _commitDue;
@@ -33,8 +32,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
         _writer = new TransactionWriter(context, _consumer, folder.Id);
         Tasks = new TaskSet(context, _consumer, folder);
         _upkeep = new Upkeep(context, topics, folder, Tasks);
-        _pacers = Pacer.CreateAll(context);
-        Watch = new LoopWatch(context, Tasks, _pacers, _upkeep, folder);
+        Watch = new LoopWatch(context, Tasks, _upkeep, folder);
     }
 
     public TaskSet Tasks { get; }
@@ -53,6 +51,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
                 await ReadAsync(wait, stopping).ConfigureAwait(false);
                 Tasks.Advance();
                 long turn = Watch.BeginTurn();
+                _context.Watermarks.Advance(Tasks.All, turn, Watch.IsAwaited, stopping);
                 bool hasWorked = await WorkAsync(stopping).ConfigureAwait(false);
                 if (_context.Now >= _tickDue) OnTick(stopping);
                 wait = hasWorked ? TimeSpan.Zero : Rest(turn);
@@ -139,19 +138,9 @@ internal sealed class StreamsLoop : IAsyncDisposable
             await CommitAsync().ConfigureAwait(false);
             pendingBytes = 0;
         }
-        foreach (Pacer pacer in _pacers)
-        {
-            try
-            {
-                hasWorked |= await pacer.WorkAsync(Tasks.All, _aborting).ConfigureAwait(false);
-            }
-            catch (StateException failure)
-            {
-                Restart(pacer.Current!, $"use the state of {pacer.Current!.Name}", failure);
-            }
-        }
         foreach (StreamTask task in Tasks.All) Array.ForEach(task.Run?.Feeds ?? [], static feed => feed.Throttle());
-        bool isAwaited = (Watch.IsAwaited && !hasWorked) || Array.Exists(_pacers, static pacer => pacer.HasNews);
+        bool isAwaited = !hasWorked
+            && (Watch.IsAwaited || Array.Exists(Tasks.All, static task => task.Run is { Watermarks.IsAhead: true }));
         if (_context.Now >= _commitDue || isAwaited) await CommitAsync().ConfigureAwait(false);
         return hasWorked;
     }
@@ -159,15 +148,17 @@ internal sealed class StreamsLoop : IAsyncDisposable
     /// <summary>Ends a turn without work, and returns how long to wait for records.</summary>
     private TimeSpan Rest(long turn)
     {
-        (TimeSpan wait, bool isIdle) = (Watch.IsAwaited || !Tasks.IsComplete ? ShortWait : Tick, Tasks.IsComplete);
+        bool expectsNews = Watch.IsAwaited || !Tasks.IsComplete || _context.Watermarks.IsBusy;
+        (TimeSpan wait, bool isIdle) = (expectsNews ? ShortWait : Tick, Tasks.IsComplete);
         foreach (StreamTask task in Tasks.All)
         {
             if (!task.IsActive) continue;
             if (task.Run is { IsAtEnd: true, NeedsCommit: false }) task.OnProgress();
             else isIdle = false;
-            if (task.Run is null or { NeedsCommit: true } or { HasRecords: true, Failures.IsBlocked: false }) wait = ShortWait;
+            if (task.Run is null or { NeedsCommit: true } or { HasRecords: true, Failures.IsBlocked: false, Watermarks.IsHeldBack: false })
+                wait = ShortWait;
         }
-        if (isIdle) Watch.OnIdle(turn);
+        if (isIdle) Watch.OnIdle(Math.Min(turn, _context.Watermarks.SettledTurn));
         return wait;
     }
 

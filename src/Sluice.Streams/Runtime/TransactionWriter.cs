@@ -62,8 +62,7 @@ internal sealed class TransactionWriter(StreamsContext context, RawConsumer cons
     private async Task WriteAsync(RawTransaction transaction, IReadOnlyList<TaskRun> runs, CancellationToken cancellationToken)
     {
         if (context.Now - _countedAt > CountLifetime) _partitionCounts.Clear();
-        foreach (var together in runs.GroupBy(static run => run.IsPaced ? null : run, static run => run.Output.Records))
-            await WriteOutputsAsync(transaction, OutputBuffer.Merge(together), cancellationToken).ConfigureAwait(false);
+        foreach (TaskRun run in runs) await WriteOutputsAsync(transaction, run, cancellationToken).ConfigureAwait(false);
 
         List<(TaskRun Run, string Changelog, int Records, Task<DeliveryResult> Delivery)> tails = [];
         foreach (TaskRun run in runs)
@@ -95,10 +94,11 @@ internal sealed class TransactionWriter(StreamsContext context, RawConsumer cons
         await transaction.SendOffsetsAsync(offsets, member, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task WriteOutputsAsync(RawTransaction transaction, IEnumerable<OutputRecord> records, CancellationToken cancellationToken)
+    private async Task WriteOutputsAsync(RawTransaction transaction, TaskRun run, CancellationToken cancellationToken)
     {
-        foreach (OutputRecord record in records)
+        for (int index = 0; index < run.Output.Records.Count; index++)
         {
+            OutputRecord record = run.Watermarks.Stamp(run.Output.Records[index]);
             int? partition = null;
 
             // The producer would spread the windows of a key, and with librdkafka's partitioner also the records of the empty key.

@@ -22,6 +22,8 @@ internal sealed class TaskContext(TaskState state, ITaskOutput output, IServiceP
     /// <summary>The highest time of the task's records. It fires timers. As in Java, each step with windows has its own.</summary>
     public Mark StreamTime => field ??= Marks.Get("/time");
 
+    public TaskTime Time => field ??= new(this);
+
     public Dictionary<string, ISource> Sources { get; } = [];
 
     /// <summary>This list and the next two are in the order of the steps.</summary>

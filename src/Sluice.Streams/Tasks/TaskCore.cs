@@ -21,11 +21,14 @@ internal sealed class TaskCore
         _output = output;
         _task = new TaskContext(state, output, services, clock);
         _streamTime = _task.StreamTime;
-        foreach (Step step in subtopology.Steps) step.Connect(_task);
-        _inputs = [.. subtopology.Sources.Select(topic => new TaskInput(topic.Name, _task.Sources[topic.Name], _task.Marks))];
+        _inputs = _task.Time.Connect(subtopology);
     }
 
     public IReadOnlyList<TaskInput> Inputs => _inputs;
+
+    public TaskTime Time => _task.Time;
+
+    public TaskMarks Marks => _task.Marks;
 
     /// <summary>The highest time of its records, or -1.</summary>
     public long StreamTime => _streamTime.Value;
@@ -89,15 +92,22 @@ internal sealed class TaskCore
         // The clock's timers take turns with records, so that neither can starve the other.
         _recordHasTurn = !_recordHasTurn && ChooseWork(_task.ClockWork);
         if (_recordHasTurn) return true;
-        if (FindOldestInput() is not { } oldest) return Failure is null && ChooseWork(_task.ClockWork);
-        if (oldest.HeadTime > _streamTime.Value)
+        if (FindOldestInput() is not { } oldest || Time.Gate?.AwaitsOlder(oldest) == true) return ChooseWithoutRecord();
+        if (oldest.HeadTime > _streamTime.Value && !oldest.IsLoadedFirst)
         {
             // A timeout at 12:15 fires before the payment of 12:20 is handled.
             _streamTime.Value = oldest.HeadTime;
             if (ChooseWork(_task.EventTimeWork)) return true;
         }
+        if (Time.Gate?.IsTooFarAhead(oldest) == true) return ChooseWithoutRecord();
         _task.Input = oldest;
         return true;
+    }
+
+    private bool ChooseWithoutRecord()
+    {
+        if (Failure is not null) return false;
+        return (Time.Advance() && ChooseWork(_task.EventTimeWork)) || ChooseWork(_task.ClockWork);
     }
 
     /// <summary>Later steps come first. So each step has done what is due before it gets the next unit's records.</summary>
@@ -123,7 +133,7 @@ internal sealed class TaskCore
                 continue;
             }
             if (input.HeadTime < 0 && !TryReadHead(input)) return null;
-            if (oldest is null || input.HeadTime < oldest.HeadTime) oldest = input;
+            if (oldest is null || input.GoesBefore(oldest)) oldest = input;
         }
         return oldest;
     }

@@ -27,13 +27,14 @@ internal sealed class TaskInput(string topic, ISource source, TaskMarks marks)
 
     public ISource Source => source;
 
-    /// <summary>The records before this offset existed when the task last asked what is on its way to its other inputs.</summary>
-    public long CoveredEnd { get; set; }
+    /// <summary>True if its records go before those of other inputs. Their times don't move the task's.</summary>
+    public bool IsLoadedFirst { get; init; }
 
-    public bool HasCoveredRecords => Count > 0 && Head.Offset < CoveredEnd;
+    /// <summary>The watermark that holds after the records that were added, or -1.</summary>
+    public long NextWatermark { get; set; } = -1;
 
-    /// <summary>Called when the last waiting record before <see cref="CoveredEnd"/> has had its turn.</summary>
-    public Action? OnCoveredRecordsDone { get; set; }
+    /// <summary>The watermark that the steps were told, or -1.</summary>
+    public long Watermark { get; private set; } = -1;
 
     /// <summary>Continues from a committed offset. Call it before the task runs.</summary>
     public void Resume(long offset, string? metadata)
@@ -43,6 +44,11 @@ internal sealed class TaskInput(string topic, ISource source, TaskMarks marks)
     }
 
     public void Add(in InputRecord record) => _records.Enqueue(record);
+
+    /// <summary>Raises <see cref="Watermark"/>, but not past a record that waits.</summary>
+    public long TakeWatermark() => Watermark = Math.Max(Watermark, Count == 0 ? NextWatermark : Math.Min(NextWatermark, HeadTime));
+
+    public bool GoesBefore(TaskInput other) => IsLoadedFirst == other.IsLoadedFirst ? HeadTime < other.HeadTime : IsLoadedFirst;
 
     public void ReadHead() => HeadTime = source.Read(Head, Time);
 
@@ -54,6 +60,5 @@ internal sealed class TaskInput(string topic, ISource source, TaskMarks marks)
         NextOffset = _records.Dequeue().Offset + 1;
         Time = Math.Max(Time, HeadTime);
         HeadTime = -1;
-        if (NextOffset <= CoveredEnd && !HasCoveredRecords) OnCoveredRecordsDone?.Invoke();
     }
 }

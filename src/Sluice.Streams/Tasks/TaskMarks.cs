@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -18,6 +19,9 @@ internal sealed class TaskMarks
     private const int HeaderBytes = 1 + sizeof(long) + sizeof(int);
     private const int MarkBytes = sizeof(int) + sizeof(long);
     private const int SequenceId = 0;
+
+    /// <summary>Names come from topologies, so there are few.</summary>
+    private static readonly ConcurrentDictionary<string, int> Hashes = [];
 
     private readonly Dictionary<int, Mark> _marks = new() { [SequenceId] = new() };
     private readonly Dictionary<int, (string Step, string Layout)> _layouts = [];
@@ -39,6 +43,13 @@ internal sealed class TaskMarks
         _marks[hash] = mark = new Mark();
         _all = [.. _all, mark];
         return mark;
+    }
+
+    /// <summary>Adds a number that no step uses, for <see cref="Find"/>. The value -1 takes no room.</summary>
+    public void Set(string name, long value)
+    {
+        if (value == -1) _marks.Remove(Hash(name));
+        else _marks[Hash(name)] = new Mark { Value = value };
     }
 
     /// <summary>Makes <see cref="Read"/> refuse state that a step with this name has written in another layout.</summary>
@@ -99,7 +110,8 @@ internal sealed class TaskMarks
         return BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(1));
     }
 
-    private static int Hash(string text) => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    private static int Hash(string text) =>
+        Hashes.GetOrAdd(text, static name => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))));
 
     private static StreamsFailedException LayoutChanged(string step, string layout) => new(new Error(
         ErrorCode.InvalidConfig,

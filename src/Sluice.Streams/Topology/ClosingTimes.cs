@@ -7,7 +7,10 @@ internal sealed record ClosingTimes(long GraceMs, long SizeMs = 0, long AdvanceM
     /// <summary>Instances learn of each other by commits. With shorter strides, they could not keep up with live traffic.</summary>
     private const long MinStrideMs = 1000;
 
-    /// <summary>Returns up to which time records may be sent to the step while another partition is still at an earlier time.</summary>
+    /// <summary>
+    /// Returns up to which time records may be sent to the step while another partition is still at an earlier time. That is needed only
+    /// while the step may run on release 0.4.0, which knows no watermarks.
+    /// </summary>
     public long FindHorizon(long time)
     {
         // The other half of the grace is left for records that are out of order within their partition.

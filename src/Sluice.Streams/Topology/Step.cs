@@ -19,6 +19,9 @@ internal abstract class Step(StepGraph graph, IReadOnlySet<string> sources)
 
     public Step[] Parents { get; init; } = [];
 
+    /// <summary>The parent whose times its results have, if the others are only looked up.</summary>
+    public Step? TimeParent { get; set; }
+
     /// <summary>The call that has declared it, for descriptions. Null for what is only a part of another step.</summary>
     public string? Label { get; set; }
 

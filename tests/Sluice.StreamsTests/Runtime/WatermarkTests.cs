@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Sluice.StreamsTests.Runtime;
 
-public sealed class PacingTests : ShopFixture
+public sealed class WatermarkTests : ShopFixture
 {
     private readonly DateTimeOffset _start = new(DateTime.UtcNow.Date.AddHours(-1));
     private volatile bool _isStuck;
@@ -139,9 +139,8 @@ public sealed class PacingTests : ShopFixture
     {
         Settings["Kafka:Streams:shop:PaceTimeout"] = "500ms";
         (Instance one, _) = await StartWithStuckSecondAsync();
-        await UntilAsync(() => FindInput(one) is { Feeds: [{ Committed: 100 }] });
+        await UntilAsync(() => Log.Any(line => line.StartsWith("one: The application shop goes on without in", StringComparison.Ordinal)));
 
-        AssertLogged("one: The application shop goes on without in");
         Assert.Matches("stopped waiting", (await one.CheckHealthAsync()).Description);
     }
 

@@ -1,0 +1,181 @@
+using Sluice.Streams.Watermarks;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>
+/// Reads the reports that the group's tasks have committed, and gives each input of this instance its watermark. One poll serves all
+/// tasks. It runs beside the loop, and only while something can come of it.
+/// </summary>
+internal sealed class WatermarkPolls
+{
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+
+    private readonly StreamsContext _context;
+    private Task<GroupPoll?>? _poll;
+    private InputFeed[] _polledFeeds = [];
+    private long _polledTurn;
+    private TimeSpan _polledAt = -LongestPause;
+    private TimeSpan _movedAt;
+    private bool _hasMoved; // in the last poll
+    private bool _hasReported; // since the last poll began
+    private bool _wasWaiting;
+    private volatile Holder[] _holders = [];
+
+    public WatermarkPolls(StreamsContext context)
+    {
+        _context = context;
+        Plan = new WatermarkPlan(context.Topology, isEnabled: context.Options.PaceTimeout != TimeSpan.Zero);
+        Table = new WatermarkTable(Plan.Topics, context.Options.IdleClockDelay);
+    }
+
+    public WatermarkPlan Plan { get; }
+
+    public WatermarkTable Table { get; }
+
+    /// <summary>False while the group has an instance of release 0.4.0.</summary>
+    public bool AllKnowWatermarks { get; private set; }
+
+    public long NextNumber { get; private set; }
+
+    /// <summary>The tasks have all watermarks that follow from what was committed before this turn of the loop.</summary>
+    public long SettledTurn { get; private set; }
+
+    /// <summary>True if the loop should not wait long for records, because a poll is under way or will be soon.</summary>
+    public bool IsBusy => _poll is not null || _hasReported || (_wasWaiting && _context.Now - _movedAt < LongestPause);
+
+    /// <summary>The partitions that watermarks wait for. Any thread may read it.</summary>
+    public Holder[] Holders => _holders;
+
+    public bool HasHolders => _holders.Length > 0;
+
+    /// <summary>Says that a task of this instance has committed a report.</summary>
+    public void OnReported() => (_hasReported, SettledTurn) = (true, 0);
+
+    /// <summary>Takes the answer of a poll, and begins the next if that is due. Call it in each turn, before the tasks work.</summary>
+    /// <param name="isAwaited">True while somebody waits for the application to be idle.</param>
+    public void Advance(StreamTask[] tasks, long turn, bool isAwaited, CancellationToken stopping)
+    {
+        if (_context.Assignor.Orders is { } orders) AllKnowWatermarks = orders.AllKnowWatermarks;
+        if (_poll is { IsCompleted: true } ended)
+        {
+            (_poll, _polledAt) = (null, _context.Now);
+            if (ended.GetAwaiter().GetResult() is { } poll) Apply(poll);
+            else OnOutage();
+        }
+        else if (Plan.Topics.Count == 0 && !Any(tasks, static task => task.NeedsEnds))
+        {
+            SettledTurn = turn;
+        }
+        else if (_poll is null && _context.Now - _polledAt >= ChoosePause(tasks, isAwaited))
+        {
+            Begin(tasks, turn, isAwaited, stopping);
+        }
+    }
+
+    private static bool Any(StreamTask[] tasks, Func<TaskWatermarks, bool> condition)
+    {
+        foreach (StreamTask task in tasks)
+        {
+            if (task.Run is { } run && condition(run.Watermarks)) return true;
+        }
+        return false;
+    }
+
+    /// <summary>Returns null if no poll is needed. The longer nothing moves, the less often it asks.</summary>
+    private TimeSpan? ChoosePause(StreamTask[] tasks, bool isAwaited)
+    {
+        bool isWaiting = Any(tasks, static task => task.IsWaiting);
+        if (isWaiting && !_wasWaiting) _movedAt = _context.Now;
+        _wasWaiting = isWaiting;
+        if (_hasReported) return TimeSpan.Zero;
+        if (isAwaited && !isWaiting) return TimeSpan.FromMilliseconds(5);
+        if (isWaiting)
+        {
+            TimeSpan least = isAwaited || Any(tasks, static task => task.IsAhead) ? ShortestPause / 5 : ShortestPause;
+            return TimeSpan.FromTicks(Math.Clamp((_polledAt - _movedAt).Ticks / 4, least.Ticks, LongestPause.Ticks));
+        }
+        if (_hasMoved || HasHolders) return LongestPause;
+
+        // An instance that has all tasks knows when they commit.
+        bool isAlone = _context.Assignor.Orders is { } orders && orders.Active.Length == orders.Endpoints.Length;
+        bool mayMoveUnseen = !isAlone || Table.IsProvisional || _context.Options.IdleClockDelay is not null;
+        if (mayMoveUnseen && Any(tasks, static task => task.IsListening)) return LongestPause;
+        return Any(tasks, static task => task.LacksWatermark) ? LongestPause : null;
+    }
+
+    private void Begin(StreamTask[] tasks, long turn, bool isAwaited, CancellationToken stopping)
+    {
+        _polledFeeds = [.. tasks.SelectMany(static task => task.Run is { Watermarks.NeedsEnds: true } run ? run.Feeds : [])];
+        var poll = new GroupPoll(NextNumber++, _context.Now, _context.Time.GetUtcNow().ToUnixTimeMilliseconds())
+        {
+            IsAwaited = _wasWaiting,
+            IsHurried = isAwaited || Array.Exists(_polledFeeds, static feed => feed.IsOverfull),
+        };
+        foreach (InputFeed feed in _polledFeeds)
+            poll.Read[feed.Id.Topic] = Math.Max(poll.Read.GetValueOrDefault(feed.Id.Topic, -1), feed.Sorter?.HighestTime ?? -1);
+        (_hasReported, _polledTurn) = (false, turn);
+        _poll = AskAsync(poll, Array.ConvertAll(_polledFeeds, static feed => feed.Id), stopping);
+    }
+
+    private async Task<GroupPoll?> AskAsync(GroupPoll poll, TopicPartition[] inputs, CancellationToken stopping)
+    {
+        IAdminClient admin = _context.Client.Admin;
+        HashSet<TopicPartition> writers = [.. Plan.Topics.SelectMany(topic => WatermarkTable.ListWriters(topic, _context.PartitionCounts))];
+        try
+        {
+            var offsets = writers.Count == 0 ? [] : await admin.ListGroupOffsetsAsync(_context.Id, writers, stopping).ConfigureAwait(false);
+            foreach (TopicPartitionOffset offset in offsets) poll.Committed[offset.TopicPartition] = offset;
+
+            // A stranger's transaction can stay open for minutes. Behind one of the application's own are records that it has committed.
+            var lists =
+                from id in writers.Union(inputs)
+                group id by _context.Topology.InputTopics.Contains(id.Topic) into ids
+                let isolation = ids.Key ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted
+                select admin.ListOffsetsAsync(ids, OffsetSpec.Latest, isolation, stopping);
+            foreach (var end in (await Task.WhenAll(lists).ConfigureAwait(false)).SelectMany(static list => list))
+            {
+                if (end.IsSuccess) poll.Ends[end.Item] = end.Value.Offset.Value;
+            }
+            return poll;
+        }
+        catch (KafkaException failure)
+        {
+            _context.OnTrouble("find out how far its tasks are in time", failure);
+            await Task.Delay(LongestPause, _context.Time, stopping).ConfigureAwait(false);
+            return null;
+        }
+    }
+
+    private void Apply(GroupPoll poll)
+    {
+        _hasMoved = Table.Apply(poll, _context.PartitionCounts);
+        if (_hasMoved) _movedAt = _context.Now;
+        SettledTurn = _hasMoved || _hasReported ? 0 : _polledTurn;
+
+        long byClock = WatermarkRule.FollowClock(poll.ClockMs, _context.Options.IdleClockDelay);
+        foreach (InputFeed feed in _polledFeeds)
+        {
+            Watermark? ofWriters = Table.Topics.GetValueOrDefault(feed.Id.Topic)?.Watermark;
+            if (poll.Ends.TryGetValue(feed.Id, out long end))
+                feed.Watermarks.Add(ofWriters ?? new Watermark(Release: -1, byClock, poll.Number, poll.ClockMs), end);
+        }
+        _polledFeeds = [];
+
+        TimeSpan timeout = _context.Options.PaceTimeout;
+        foreach (TopicWriters topic in Table.Topics.Values)
+        {
+            if (timeout == Timeout.InfiniteTimeSpan || topic.Holder is not { } holder || holder.Stall < timeout) continue;
+            topic.GiveUp();
+            _context.OnPaceTimeout([holder.Id]);
+        }
+        _holders = [.. Table.Topics.Values.Select(static topic => topic.Holder).OfType<Holder>().DistinctBy(static holder => holder.Id)];
+    }
+
+    /// <summary>While the cluster is away, no partition is to blame.</summary>
+    private void OnOutage()
+    {
+        _hasMoved = true;
+        foreach (TopicWriters topic in Table.Topics.Values) topic.ForgetStall();
+    }
+}

@@ -1,0 +1,27 @@
+using System.Buffers.Binary;
+
+namespace Sluice.Streams.Watermarks;
+
+/// <summary>
+/// Keeps a writer's records in their order when a repartition topic is sorted. A record that is older than an earlier one gets a last
+/// header with the time of that one (int64, big-endian), and is sorted by it. The reader removes the header.
+/// </summary>
+internal static class OrderHeader
+{
+    public const string Name = "__sluice_order";
+
+    public static Headers Add(Headers original, long time)
+    {
+        byte[] value = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(value, time);
+        return new Headers(original).Add(Name, value);
+    }
+
+    /// <summary>Returns the time by which a record is sorted.</summary>
+    public static long Take(ref Headers headers, long timestamp)
+    {
+        if (headers.Count == 0 || !headers.TryGetLast(Name, out Header found) || found.Value.Length != sizeof(long)) return timestamp;
+        headers = headers.Count == 1 ? Headers.Empty : [.. headers.Where(static header => header.Key != Name)];
+        return BinaryPrimitives.ReadInt64BigEndian(found.Value.Span);
+    }
+}

@@ -1,0 +1,62 @@
+using Sluice.Streams.Topologies;
+
+namespace Sluice.Streams.Watermarks;
+
+/// <summary>Says which repartition topics need watermarks: those that lead to windows, timers or joins. The others cost nothing.</summary>
+internal sealed class WatermarkPlan
+{
+    private readonly Topology _topology;
+    private readonly HashSet<string> _awaited = [];
+    private readonly Dictionary<string, ClosingTimes[]> _closings = [];
+
+    public WatermarkPlan(Topology topology, bool isEnabled)
+    {
+        _topology = topology;
+        List<RepartitionTopic> topics = [];
+        foreach (RepartitionTopic topic in isEnabled ? topology.RepartitionTopics.Reverse() : [])
+        {
+            Subtopology reader = FindReader(topic.Name);
+            List<RepartitionTopic> later = topics.FindAll(other => other.Upstream.Contains(topic.Name));
+            ClosingTimes[] closings = _closings[topic.Name] =
+            [
+                .. reader.Steps.Select(static step => step.Closing).OfType<ClosingTimes>(),
+                .. later.SelectMany(other => _closings[other.Name]),
+            ];
+
+            // A task that feeds its own input would wait for itself.
+            if (reader.Sources.Count > 1 && !Feeds(reader, topic, [])) _awaited.Add(topic.Name);
+            if (closings.Length > 0 || later.Count > 0 || _awaited.Contains(topic.Name)) topics.Insert(0, topic);
+        }
+        Topics = topics;
+    }
+
+    /// <summary>In the order of the flow.</summary>
+    public IReadOnlyList<RepartitionTopic> Topics { get; }
+
+    /// <summary>True if the other inputs of its reader wait for the records that are on their way to it.</summary>
+    public bool IsAwaited(string topic) => _awaited.Contains(topic);
+
+    /// <summary>True if it is read in the order of time. The times of a table that is loaded first don't count.</summary>
+    public bool IsSorted(string topic) => Topics.Any(known => known.Name == topic && !known.Upstream.All(IsLoadedFirst));
+
+    /// <summary>Returns the steps after a topic that depend on time, however many repartitions lie between.</summary>
+    public ClosingTimes[] FindClosings(string topic) => _closings[topic];
+
+    /// <summary>True if it gets the results of windows, joins or timers, of which any number can be due at once.</summary>
+    public bool HasBursts(string topic) =>
+        _topology.Subtopologies.SelectMany(static part => part.Steps).Any(step => step.Output == topic && FollowsClosing(step));
+
+    private static bool FollowsClosing(Step step) => step.Closing is not null || step.Parents.Any(FollowsClosing);
+
+    private bool IsLoadedFirst(string topic) => FindReader(topic).Sources.Any(source => source.Name == topic && source.IsLoadedFirst);
+
+    private Subtopology FindReader(string topic) => _topology.Subtopologies.First(part => part.Sources.Any(source => source.Name == topic));
+
+    private bool Feeds(Subtopology part, RepartitionTopic topic, HashSet<string> seen)
+    {
+        Subtopology writer = FindReader(topic.Upstream.First());
+        if (ReferenceEquals(writer, part)) return true;
+        return seen.Add(writer.Name)
+            && _topology.RepartitionTopics.Any(input => ReferenceEquals(FindReader(input.Name), writer) && Feeds(part, input, seen));
+    }
+}
