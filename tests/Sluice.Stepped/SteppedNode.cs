@@ -233,6 +233,7 @@ internal sealed class SteppedNode : ISteppedHost
         Prng? chunks = _options.CutsStreams ? _random.Stream($"network-{Life}") : null;
         var settings = new MemoryNetworkSettings(Chunks: chunks, MaxChunkBytes: _options.MaxChunkBytes);
         var scheduler = new SteppingScheduler(Time, _random.Stream($"scheduler-{Life}")) { InterleaveOneIn = _options.InterleaveOneIn };
+        _options.Budget?.Watch(scheduler);
         return (scheduler, new MemoryNetwork(settings));
     }
 

@@ -52,6 +52,9 @@ internal sealed record SteppedOptions
     /// <summary>Disk errors to inject; used only with <see cref="WatchesLocks"/>.</summary>
     public IDiskFaults? Faults { get; init; }
 
+    /// <summary>Watches the steps of all lives. Without it, steps take no time.</summary>
+    public StepBudget? Budget { get; init; }
+
     /// <summary>Measures what the disk allocates (<see cref="SteppedNode.Meter"/>).</summary>
     public bool MetersDisk { get; init; }
 

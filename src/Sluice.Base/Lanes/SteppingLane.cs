@@ -5,9 +5,6 @@ namespace Sluice.Base.Lanes;
 /// <summary>A lane that runs when the <see cref="SteppingScheduler"/> picks it, on the scheduler's thread.</summary>
 internal sealed class SteppingLane : MailboxLane
 {
-    /// <summary>Shorter steps take no time, because timers could not tell the difference.</summary>
-    private const long ShortestTimedStepNs = 1_000_000;
-
     private readonly SteppingScheduler _scheduler;
     private readonly ISteppablePoller _poller;
     private readonly bool _hasConnections;
@@ -111,7 +108,7 @@ internal sealed class SteppingLane : MailboxLane
     {
         _chargedNs += workNs;
         CountStep(workNs);
-        if (workNs < ShortestTimedStepNs) return;
+        if (workNs < _scheduler.ShortestTimedStepNs) return;
         _busyUntil = new Instant(_scheduler.Now.Nanoseconds + workNs);
         _scheduler.OnLongStep?.Invoke(this, workNs);
     }

@@ -64,6 +64,9 @@ public sealed class SteppingScheduler : IScheduler
     /// </summary>
     internal bool WorkTakesTime { get; set; }
 
+    /// <summary>Shorter steps take no time. By default, these are the steps that are too short to delay a timer.</summary>
+    internal long ShortestTimedStepNs { get; set; } = 1_000_000;
+
     /// <summary>Gets the lane and the nanoseconds of each step that takes time.</summary>
     internal Action<Lane, long>? OnLongStep { get; set; }
 

@@ -39,6 +39,8 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
     /// <summary>Reads records and checks what holds for every log.</summary>
     public RecordWalk Records { get; } = new();
 
+    public StepBudget Budget { get; init; } = new StepBudget().Watch(Cluster);
+
     public DamageLedger Damage { get; } = new();
 
     /// <summary>The ids of the brokers that have got an empty disk.</summary>
@@ -99,6 +101,8 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
         Tally.Count(Counter.SimulatedMs, Cluster.Time.Now.Nanoseconds / 1_000_000);
         string[] alarms = [.. Cluster.Log.Lines.Where(DamageLedger.IsAlarm)];
         if (!Damage.HasBegun && alarms is [var first, ..]) failure ??= new ViolationException("needless-repair", first);
+        if (Budget.Violation is { } step) failure ??= new ViolationException("long-step", step);
+        Tally.Count(Counter.TimedSteps, Budget.TimedSteps);
         Tally.Count(Counter.FoundDamage, alarms.Length);
         Tally.Count(Counter.Steps, Cluster.Scheduler.Steps);
         Tally.Count(Counter.Interleavings, Cluster.Scheduler.Interleavings);

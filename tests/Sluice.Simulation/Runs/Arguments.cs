@@ -3,6 +3,7 @@ using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Damage;
 using Sluice.Simulation.Quorums;
 using Sluice.Simulation.Restores;
+using Sluice.Simulation.Scale;
 using Sluice.Simulation.Shares;
 using Sluice.Simulation.SickNodes;
 using Sluice.Simulation.Transactions;
@@ -33,6 +34,7 @@ internal sealed record Arguments
         --relay           simulate a cluster whose topics replicate through the object store
         --balancing       simulate a cluster whose controller moves replicas by itself
         --sick            simulate a cluster in which one node at a time has a sick disk, link or clock
+        --scale           simulate many pretended brokers, a lost zone and failovers of the controller
         """;
 
     public ulong? Seed { get; init; }
@@ -80,6 +82,7 @@ internal sealed record Arguments
         "--balancing" => ClusterSimulation.Run(seed, isTraced, isWindows, isBalanced: true),
         "--shares" => ShareSimulation.Run(seed, isTraced, isWindows),
         "--sick" => SickSimulation.Run(seed, isTraced),
+        "--scale" => ScaleSimulation.Run(seed, isTraced),
         _ => Simulation.Run(seed, HardFaults, isTraced, isWindows),
     };
 
@@ -148,7 +151,7 @@ internal sealed record Arguments
         "--quiet" => this with { IsQuiet = true },
         "--worker" => this with { IsWorker = true },
         "--windows" => this with { ForcesWindows = true },
-        "--voters" or "--restores" or "--relay" => this with { Kind = word },
+        "--voters" or "--restores" or "--relay" or "--scale" => this with { Kind = word },
         "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" or "--balancing" or "--sick" =>
             this with { Kind = word },
         _ => null,

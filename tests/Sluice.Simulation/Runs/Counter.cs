@@ -89,6 +89,7 @@ internal enum Counter
     LostTieredPartitions,
     RelayReads,
     Steps,
+    TimedSteps,
     Interleavings,
     DiskUsesUnderLocks,
     SimulatedMs,

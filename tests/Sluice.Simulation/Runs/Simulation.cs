@@ -18,6 +18,7 @@ internal sealed class Simulation : IDisposable
     private const int LargestValueInChunks = 256;
     private const long HealingLimitMs = 120_000; // of simulated time
 
+    private readonly StepBudget _budget = new();
     private readonly World _world;
     private readonly Machine _machine;
     private readonly FaultInjector _faults;
@@ -41,6 +42,7 @@ internal sealed class Simulation : IDisposable
             CutsStreams = options.CutsStreams,
             MaxChunkBytes = Math.Max(options.MaxChunkBytes, options.LargestValueBytes / LargestValueInChunks),
             Faults = plan,
+            Budget = _budget,
             HasWindowsRules = isWindows,
             InterleaveOneIn = options.InterleaveOneIn,
             ForbidsDiskUnderLocks = false, // the plan checks it, because the node may catch the exception of a failed assertion
@@ -72,7 +74,9 @@ internal sealed class Simulation : IDisposable
             foreach (string line in simulation._world.Node.Log.Lines) simulation._world.Trace.Add($"logged: {line}");
             simulation.TracePartitions();
         }
+        if (simulation._budget.Violation is { } step) failure ??= new ViolationException("long-step", step);
         World world = simulation._world;
+        world.Tally.Count(Counter.TimedSteps, simulation._budget.TimedSteps);
         simulation._machine.CountSteps();
         world.Tally.Count(Counter.SimulatedMs, world.Node.Time.Now.Nanoseconds / 1_000_000);
         world.Tally.Count(Counter.DiskUsesUnderLocks, world.Node.DiskOperationsUnderLocks);
