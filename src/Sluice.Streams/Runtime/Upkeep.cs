@@ -31,7 +31,8 @@ internal sealed class Upkeep(StreamsContext context, InternalTopics topics, Stat
             ended.GetAwaiter().GetResult();
             tasks.ReadSavedOffsets();
         }
-        if (Round is not null || context.Now - _endedAt < (_isUrgent || tasks.HasUnknownPartition ? Soon : Interval)) return;
+        bool isUrgent = _isUrgent || tasks.HasUnknownPartition || context.Watermarks.HasUnknownPartition;
+        if (Round is not null || context.Now - _endedAt < (isUrgent ? Soon : Interval)) return;
 
         _isUrgent = false;
         TopicPartitionOffset[] committed =

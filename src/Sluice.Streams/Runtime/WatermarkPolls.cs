@@ -14,6 +14,8 @@ internal sealed class WatermarkPolls
     private readonly StreamsContext _context;
     private Task<GroupPoll?>? _poll;
     private InputFeed[] _polledFeeds = [];
+    private volatile Dictionary<string, int> _counts = []; // of the topics that writers read
+    private TimeSpan _countedAt = -LongestPause;
     private long _polledTurn;
     private TimeSpan _polledAt = -LongestPause;
     private TimeSpan _movedAt;
@@ -48,6 +50,9 @@ internal sealed class WatermarkPolls
     public Holder[] Holders => _holders;
 
     public bool HasHolders => _holders.Length > 0;
+
+    /// <summary>True if an input has got partitions since the topics were verified.</summary>
+    public bool HasUnknownPartition => _counts.Any(topic => topic.Value > _context.PartitionCounts[topic.Key]);
 
     /// <summary>Says that a task of this instance has committed a report.</summary>
     public void OnReported() => (_hasReported, SettledTurn) = (true, 0);
@@ -121,9 +126,10 @@ internal sealed class WatermarkPolls
     private async Task<GroupPoll?> AskAsync(GroupPoll poll, TopicPartition[] inputs, CancellationToken stopping)
     {
         IAdminClient admin = _context.Client.Admin;
-        HashSet<TopicPartition> writers = [.. Plan.Topics.SelectMany(topic => WatermarkTable.ListWriters(topic, _context.PartitionCounts))];
         try
         {
+            if (poll.At - _countedAt >= LongestPause) (_counts, _countedAt) = (await CountAsync(stopping).ConfigureAwait(false), poll.At);
+            HashSet<TopicPartition> writers = [.. Plan.Topics.SelectMany(topic => WatermarkTable.ListWriters(topic, _counts))];
             var offsets = writers.Count == 0 ? [] : await admin.ListGroupOffsetsAsync(_context.Id, writers, stopping).ConfigureAwait(false);
             foreach (TopicPartitionOffset offset in offsets) poll.Committed[offset.TopicPartition] = offset;
 
@@ -147,9 +153,22 @@ internal sealed class WatermarkPolls
         }
     }
 
+    /// <summary>A new partition of an input must hold the watermark long before the group has a task for it.</summary>
+    private async Task<Dictionary<string, int>> CountAsync(CancellationToken stopping)
+    {
+        Dictionary<string, int> counts = Plan.Topics.SelectMany(static topic => topic.Upstream).Distinct()
+            .ToDictionary(static name => name, name => Math.Max(_counts.GetValueOrDefault(name), _context.PartitionCounts[name]));
+        if (counts.Count == 0) return counts;
+        foreach (var topic in await _context.Client.Admin.DescribeTopicsAsync([.. counts.Keys], stopping).ConfigureAwait(false))
+        {
+            if (topic.IsSuccess) counts[topic.Item] = Math.Max(counts[topic.Item], topic.EnsureSuccess().Partitions.Count);
+        }
+        return counts;
+    }
+
     private void Apply(GroupPoll poll)
     {
-        _hasMoved = Table.Apply(poll, _context.PartitionCounts);
+        _hasMoved = Table.Apply(poll, _counts);
         if (_hasMoved) _movedAt = _context.Now;
         SettledTurn = _hasMoved || _hasReported ? 0 : _polledTurn;
 

@@ -1,0 +1,138 @@
+using Sluice.Streams.Tasks;
+using Sluice.Streams.Watermarks;
+using Xunit;
+
+namespace Sluice.StreamsTests.Watermarks;
+
+/// <summary>The two partitions of <c>in</c> are repartitioned to <c>first</c>, and that to <c>second</c>.</summary>
+public sealed class WatermarkTableTests
+{
+    private static readonly TopicPartition In0 = new("in", 0), In1 = new("in", 1), Middle = new("first", 0);
+
+    private readonly Dictionary<string, int> _counts = new() { ["in"] = 2, ["first"] = 1 };
+    private readonly Dictionary<TopicPartition, long> _ends = new() { [In0] = 0, [In1] = 0, [Middle] = 0 };
+    private readonly Dictionary<TopicPartition, TopicPartitionOffset> _committed = [];
+    private readonly WatermarkTable _table =
+        new([new("first", null, new HashSet<string> { "in" }), new("second", null, new HashSet<string> { "first" })], clockDelay: null);
+
+    private long _polls;
+    private long _clockMs = 1000;
+
+    private TopicWriters First => _table.Topics["first"];
+
+    private TopicWriters Second => _table.Topics["second"];
+
+    [Fact]
+    public void An_empty_partition_holds_nothing_until_it_gets_records()
+    {
+        Commit(In0, offset: 5, end: 5, time: 50);
+        Assert.Equal((true, false), (Poll(), Poll()));
+        Assert.Equal((new Watermark(50, 50, 1, 1000), null, false), (First.Watermark, First.Holder, _table.IsProvisional));
+
+        _ends[In1] = 1;
+        Assert.True(Poll());
+        Commit(In0, offset: 9, end: 9, time: 90);
+        Poll();
+        Assert.Equal((new Watermark(50, 50, 1, 1000), In1), (First.Watermark, First.Holder?.Id));
+    }
+
+    [Fact]
+    public void A_partition_that_is_never_at_its_end_follows_with_the_delay_of_its_lag()
+    {
+        for (int step = 1; step <= 3; step++)
+        {
+            Commit(In0, step, end: step, time: 10 * step);
+            Commit(In1, step, end: step + 1, time: 0);
+            Poll();
+            Assert.Equal(10 * (step - 1), First.Watermark.Release);
+        }
+    }
+
+    [Fact]
+    public void A_new_partition_and_one_without_a_leader_are_not_idle()
+    {
+        Poll();
+        Commit(In0, offset: 5, end: 5, time: 50);
+        _counts["in"] = 3;
+        Poll();
+        Assert.Equal((-1, 2), (First.Watermark.Close, First.Holder?.Id.Partition));
+    }
+
+    [Fact]
+    public void Only_the_slowest_partition_is_blamed_and_it_is_given_up_only_until_it_moves()
+    {
+        Commit(In0, offset: 5, end: 9, time: 50);
+        Commit(In1, offset: 1, end: 9, time: 10);
+        Poll(times: 3);
+        Assert.Equal((new Holder(In1, 10, TimeSpan.FromSeconds(1)), null), (First.Holder, Second.Holder));
+        Commit(In1, offset: 2, end: 9, time: 10);
+        Poll();
+        Assert.Equal(TimeSpan.Zero, First.Holder?.Stall);
+
+        First.GiveUp();
+        Poll(times: 2);
+        Assert.Equal((50, new Holder(In0, 50, TimeSpan.Zero)), (First.Watermark.Close, First.Holder));
+        Commit(In0, offset: 9, end: 9, time: 90);
+        Commit(In1, offset: 3, end: 9, time: 30);
+        Poll();
+        Assert.Equal((50, In1), (First.Watermark.Close, First.Holder?.Id));
+    }
+
+    [Fact]
+    public void A_task_between_two_repartitions_is_done_after_those_before_it_and_after_its_windows()
+    {
+        Commit(In0, offset: 4, end: 5, time: 40);
+        Poll();
+        Assert.Equal(-1, Second.Watermark.Poll);
+
+        Commit(In0, offset: 5, end: 5, time: 50);
+        Commit(Middle, offset: 1, end: 1, time: 5, held: 0, settled: 40);
+        Poll();
+        Assert.Equal((-1, 0, Middle), (Second.Watermark.Poll, Second.Watermark.Close, Second.Holder?.Id));
+
+        Commit(Middle, offset: 1, end: 1, time: 50, held: 45, settled: 50);
+        Poll();
+        Assert.Equal((2, 45), (Second.Watermark.Poll, Second.Watermark.Close));
+    }
+
+    [Fact]
+    public void While_a_history_is_written_an_empty_partition_has_a_second_to_get_its_part()
+    {
+        _clockMs = 1_000_000;
+        Poll();
+        foreach ((int step, long close) in ((int, long)[])[(1, -1), (2, -1), (3, 10), (3, 20), (3, 30)])
+        {
+            Commit(In0, step, end: step, time: 10 * step);
+            Poll();
+            Assert.Equal((close, close, close < 30), (First.Watermark.Release, First.Watermark.Close, _table.IsProvisional));
+        }
+    }
+
+    [Fact]
+    public void Records_of_a_writer_that_reports_nothing_go_when_it_is_at_its_end()
+    {
+        (_committed[In0], _ends[In0]) = (new("in", 0, 4, Metadata: "from a tool"), 5);
+        Poll(read: 70);
+        Assert.Equal(-1, First.Watermark.Release);
+        _committed[In0] = new("in", 0, 5);
+        Poll(read: 70);
+        Assert.Equal((70, -1), (First.Watermark.Release, First.Watermark.Close));
+    }
+
+    private void Commit(TopicPartition id, long offset, long end, long time, long held = WriterReport.Nothing, long settled = -1)
+    {
+        var marks = new TaskMarks();
+        new WriterReport(time, time, time, held, settled).Write(marks, id == Middle ? "second" : "first");
+        (_committed[id], _ends[id]) = (new(id.Topic, id.Partition, offset, Metadata: marks.Write(time)), end);
+    }
+
+    /// <summary>Polls are half a second apart.</summary>
+    private bool Poll(int times = 1, long read = -1)
+    {
+        var poll = new GroupPoll(_polls, TimeSpan.FromMilliseconds(500 * _polls++), _clockMs) { Read = { ["first"] = read } };
+        foreach ((TopicPartition id, TopicPartitionOffset offset) in _committed) poll.Committed[id] = offset;
+        foreach ((TopicPartition id, long end) in _ends) poll.Ends[id] = end;
+        bool hasMoved = _table.Apply(poll, _counts);
+        return times == 1 ? hasMoved : Poll(times - 1, read);
+    }
+}
