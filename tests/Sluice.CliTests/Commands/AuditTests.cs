@@ -129,6 +129,27 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
             Audit("--topic NAME").Select(static entry => (string?)entry!["action"]));
     }
 
+    [Fact]
+    public void A_reset_names_the_state_of_a_streams_application_and_deletes_only_its_own_when_asked()
+    {
+        CreateTopic();
+        foreach (string topic in (string[])["by-repartition", "sums-changelog", "eu-sums-changelog", "input-changelog"])
+            Run($"topic create NAME-{topic} -p 1");
+        Run("produce NAME-by-repartition a b c");
+        Run("group reset NAME -t NAME -t NAME-by-repartition -t NAME-input-changelog --to end --yes");
+        Run("group reset NAME-eu -t NAME --to end --yes");
+
+        Assert.Matches("(?s)Add --state.*read 3 records again", Run("group reset NAME --to start --dry-run").Error);
+        Run("group reset NAME --to start --state --dry-run");
+        Run("group reset NAME --to start --state", ExitCode.Usage);
+        Run("group reset NAME --to start --state -p 0 --yes", ExitCode.Usage);
+        Assert.Equal(3, ReadOffset());
+
+        Assert.Matches("(?s)stay.*eu-sums.*deleted 2 internal topics", Run("group reset NAME --to start --state --yes").Error);
+        Assert.Equal(0, ReadOffset());
+        Assert.All(["by-repartition", "sums-changelog"], topic => Assert.Single(Audit($"NAME-{topic} --action topic.delete")));
+    }
+
     [Theory]
     [InlineData("audit --action topic.remove", ExitCode.Usage, "topic.delete")]
     [InlineData("audit -n 0", ExitCode.Usage, "at least 1")]

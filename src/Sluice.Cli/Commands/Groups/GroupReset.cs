@@ -37,6 +37,11 @@ internal sealed class GroupReset : FriendlyCommand
         HelpName = "TOPIC", Description = "Only this topic. May be repeated. Default: all in which the group has offsets.",
     };
 
+    private readonly Option<bool> _state = new("--state")
+    {
+        Description = "For a streams application: also deletes its changelogs and repartition topics, so that it starts over.",
+    };
+
     private readonly PartitionsOption _partitions = new();
 
     private readonly GroupScope _scope;
@@ -52,6 +57,7 @@ internal sealed class GroupReset : FriendlyCommand
         Add(_entry);
         Add(_topics);
         Add(_partitions);
+        if (!scope.IsShareOnly) Add(_state);
         Examples =
         [
             new("Read everything again", $"{scope.Command} reset billing --to start"),
@@ -63,6 +69,9 @@ internal sealed class GroupReset : FriendlyCommand
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
+        bool deletesState = !_scope.IsShareOnly && run.Get(_state);
+        if (deletesState && (run.Get(_undo) || run.Get(_topics) is [_, ..] || _partitions.Read(run) is [_, ..]))
+            throw CommandFailedException.Usage("--state resets the whole application. Leave out --undo, --topic and --partition.");
         if (run.Get(_undo)) return await UndoAsync(run);
         if (run.Get(_entry) is not null) throw CommandFailedException.Usage("--entry names what --undo takes back. Add --undo.");
         if ((run.Get(_to) is null) == (run.Get(_shift) is null))
@@ -80,6 +89,11 @@ internal sealed class GroupReset : FriendlyCommand
         if (group is null) run.Warn($"There is no group \"{name}\" yet. A reset creates it.{await ExplainAbsenceAsync(admin, name)}");
         else if (GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
         OffsetMove[] plan = await PlanAsync(run, admin, to, group is null ? [] : await GroupOffsetReader.ReadAsync(admin, name, isShare));
+        if (deletesState && isShare) throw CommandFailedException.Usage($"The share group \"{name}\" has no state. Leave out --state.");
+        ApplicationTopics topics = group is null || isShare ? ApplicationTopics.None : await ApplicationTopics.FindAsync(admin, name);
+        var state = new StateReset(run, admin, name, topics);
+        if (deletesState) return await state.StartOverAsync(plan);
+        plan = state.KeepState(plan, run.Get(_topics) ?? []);
         run.Print(OffsetMove.List(plan));
 
         // A share group also forgets what it has finished behind its start, so a reset to the same offset changes something.

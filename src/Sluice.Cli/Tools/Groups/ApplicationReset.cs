@@ -24,15 +24,20 @@ internal sealed class ApplicationReset(IAdminClient admin, ToolArguments argumen
         if (IsDryRun) Say("----Dry run displays the actions which will be performed when running Streams Reset Tool----");
         Announce(all);
         TopicPartitionOffset[] offsets = await PlanAsync(named.Intersect(all).InHashOrder(JavaOrder.HashOf, named.Length));
-
-        // New offsets with the old state would give wrong results, so Ctrl-C waits from here on.
-        terminal.ListenForStop();
-        if (!IsDryRun) Require(await admin.AlterGroupOffsetsAsync(_id, offsets));
+        if (!IsDryRun) await ApplyAsync(admin, _id, offsets, deleted, terminal);
         if (offsets.Length > 0) Say("Done.");
         Say($"Deleting {(arguments.Has("internal-topics") ? "specified" : "inferred")} internal topics {JavaText.FormatList(deleted)}");
-        if (!IsDryRun) Require(await admin.DeleteTopicsAsync(deleted));
         Say("Done.");
         return named.Except(all).Any() ? ExitCode.Failed : ExitCode.Ok;
+    }
+
+    /// <summary>The offsets come first, because the coordinator refuses them while the application runs.</summary>
+    public static async Task ApplyAsync(IAdminClient admin, string id, TopicPartitionOffset[] offsets, string[] deleted, Terminal terminal)
+    {
+        // New offsets with the old state would give wrong results, so Ctrl-C waits from here on.
+        terminal.ListenForStop();
+        Require(await admin.AlterGroupOffsetsAsync(id, offsets));
+        Require(await admin.DeleteTopicsAsync(deleted), "\nThe offsets are reset, but state is left. Repeat this before the next start.");
     }
 
     private string[] ChooseInternalTopics(IEnumerable<string> topics)
@@ -99,10 +104,10 @@ internal sealed class ApplicationReset(IAdminClient admin, ToolArguments argumen
         return offsets;
     }
 
-    private static void Require<TItem>(IEnumerable<AdminResult<TItem>> results)
+    private static void Require<TItem>(IEnumerable<AdminResult<TItem>> results, string advice = "")
     {
         string reasons = string.Join('\n', results.Select(static one => one.Error?.Reason).OfType<string>());
-        if (reasons.Length > 0) throw new CommandFailedException(reasons);
+        if (reasons.Length > 0) throw new CommandFailedException(reasons + advice);
     }
 
     private void SayList(string title, string label, IEnumerable<string> topics)
