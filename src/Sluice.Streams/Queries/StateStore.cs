@@ -63,6 +63,14 @@ internal sealed class StateStore<TKey, TValue> : IStateStore<TKey, TValue>
     public async ValueTask<bool> ContainsKeyAsync(TKey key, CancellationToken cancellationToken = default) =>
         (await ReadKeyAsync(key, hasWindows: false, cancellationToken).ConfigureAwait(false)).Count > 0;
 
+    /// <summary>Returns the entry of a key, or nothing. Unlike two calls, it tells a zero from a key that was just deleted.</summary>
+    public async IAsyncEnumerable<KeyValuePair<TKey, TValue>> GetEntryAsync(
+        TKey key, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (Cell cell in await ReadKeyAsync(key, hasWindows: false, cancellationToken).ConfigureAwait(false))
+            yield return new(key, await WhenReadyAsync(() => ReadValue(cell), cancellationToken).ConfigureAwait(false));
+    }
+
     public async IAsyncEnumerable<KeyValuePair<TKey, TValue>> ScanAsync(
         int? partition = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

@@ -89,7 +89,7 @@ public sealed class PackageTests(PackageFolder packages) : IClassFixture<Package
                 "Sluice.Client.JsonSchema", "Sluice.Client.Protobuf", "Sluice.Client.SchemaRegistry", "Sluice.Confluent",
                 "Sluice.Confluent.Bridge", "Sluice.Confluent.SchemaRegistry",
                 "Sluice.Hosting", "Sluice.OpenTelemetry", "Sluice.Outbox", "Sluice.Outbox.EntityFrameworkCore",
-                "Sluice.Streams", "Sluice.Streams.Sqlite", "Sluice.Testing", "Sluice.Testing.Registry",
+                "Sluice.Streams", "Sluice.Streams.AspNetCore", "Sluice.Streams.Sqlite", "Sluice.Testing", "Sluice.Testing.Registry",
             ],
             packages.Names);
         string[] assemblies = [.. packages.Names.SelectMany(package => FilesOf(package, "nupkg", ".dll"))];

@@ -60,7 +60,7 @@ public sealed class ProjectReferenceTests
     private static readonly string[] InnerUsers =
     [
         "<InternalsVisibleTo Include=\"Sluice.Registry\" />",
-        "<InternalsVisibleTo Include=\"Sluice.Streams.Sqlite;Sluice.StreamsTests;Sluice.StreamsCampaign\" />",
+        "<InternalsVisibleTo Include=\"Sluice.Streams.AspNetCore;Sluice.Streams.Sqlite;Sluice.StreamsTests;Sluice.StreamsCampaign\" />",
         "<InternalsVisibleTo Include=\"Sluice.StreamsTests\" />",
         "<InternalsVisibleTo Include=\"Sluice.Server\" Condition=\"'$(IsBelowServer)' == 'true'\" />",
         "<InternalsVisibleTo Include=\"Sluice.Inspection\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Metadata'\" />",

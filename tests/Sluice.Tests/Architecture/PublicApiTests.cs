@@ -34,6 +34,7 @@ public sealed class PublicApiTests
     [InlineData("Sluice.Outbox")]
     [InlineData("Sluice.Outbox.EntityFrameworkCore")]
     [InlineData("Sluice.Streams")]
+    [InlineData("Sluice.Streams.AspNetCore")]
     [InlineData("Sluice.Streams.Sqlite")]
     [InlineData("Sluice.Testing")]
     [InlineData("Sluice.Testing.Registry")]
