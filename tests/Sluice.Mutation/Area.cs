@@ -39,6 +39,7 @@ internal sealed record Area(string Name, string Project, string Files, params Te
             "undo", "Sluice.Inspection", "Restoring/CopyRules|Undoing/(UndoRules|OffsetEntry)",
             new("Sluice.CliTests", "Sluice.CliTests.Commands.CopyRuleTests"),
             new("Sluice.CliTests", "Sluice.CliTests.Commands.UndoRulesTests")),
+        new("streams", "Sluice.Streams", "Watermarks/", new TestGroup("Sluice.StreamsTests", "Sluice.StreamsTests.Watermarks")),
     ];
 
     public bool Contains(string path) => Regex.IsMatch(path, $"^src/{Project}/({Files})");

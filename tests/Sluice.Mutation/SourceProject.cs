@@ -1,11 +1,14 @@
 using System.Reflection;
 using System.Text;
+using System.Text.Json.SourceGeneration;
 using System.Text.RegularExpressions.Generator;
+using System.Xml.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Emit;
 using Microsoft.CodeAnalysis.Text;
+using Microsoft.Extensions.Logging.Generators;
 using Sluice.TestKit;
 
 namespace Sluice.Mutation;
@@ -23,21 +26,23 @@ internal sealed class SourceProject
     {
         _name = name;
         string generated = Repository.PathOf($"src/{name}/obj/Debug/net10.0");
-        IEnumerable<string> sources = Repository.CSharp($"src/{name}").Concat(Directory.GetFiles(generated, "*.cs"));
-        string framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
+        IEnumerable<string> sources =
+            Repository.CSharp($"src/{name}").Concat(FindLinked(name)).Concat(Directory.GetFiles(generated, "*.cs"));
+        string frameworks = Path.GetFullPath("../..", Path.GetDirectoryName(typeof(object).Assembly.Location)!);
         string[] references =
         [
             .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-                .Where(path => Path.GetDirectoryName(path) == framework),
+                .Where(path => path.StartsWith(frameworks, StringComparison.Ordinal)),
             .. Directory.GetFiles(Path.GetDirectoryName(BuiltAssembly)!, "*.dll").Where(path => Path.GetFileName(path) != $"{name}.dll"),
             typeof(MutantSwitch).Assembly.Location,
         ];
         var written = CSharpCompilation.Create(
             name,
             sources.Select(static path => CSharpSyntaxTree.ParseText(File.ReadAllText(Repository.PathOf(path)), path: path)),
-            references.Select(static path => MetadataReference.CreateFromFile(path)),
+            references.DistinctBy(Path.GetFileName).Select(static path => MetadataReference.CreateFromFile(path)),
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release));
-        CSharpGeneratorDriver.Create(new RegexGenerator()).RunGeneratorsAndUpdateCompilation(written, out Compilation completed, out _);
+        CSharpGeneratorDriver.Create(new RegexGenerator(), new JsonSourceGenerator(), new LoggerMessageGenerator())
+            .RunGeneratorsAndUpdateCompilation(written, out Compilation completed, out _);
         _original = (CSharpCompilation)completed;
     }
 
@@ -73,6 +78,11 @@ internal sealed class SourceProject
         EmitResult result = mutated.Emit(output, manifestResources: resources);
         if (!result.Success) throw new InvalidOperationException(string.Join('\n', result.Diagnostics.Where(IsError)));
     }
+
+    /// <summary>Returns the files of other projects that a project compiles again.</summary>
+    private static IEnumerable<string> FindLinked(string name) =>
+        from item in XDocument.Load(Repository.PathOf($"src/{name}/{name}.csproj")).Descendants("Compile").Attributes("Include")
+        select Path.GetFullPath(item.Value, Repository.PathOf($"src/{name}"));
 
     private static bool IsError(Diagnostic diagnostic) => diagnostic.Severity == DiagnosticSeverity.Error;
 

@@ -5,7 +5,8 @@ namespace Sluice.Streams;
 
 /// <summary>
 /// Divides a key's records by their times. A window closes when a record of any key in the partition has passed its end and the grace
-/// period. The clock closes no window. Records for closed windows are dropped and counted.
+/// period. So it does by the watermark after a repartition, or by <see cref="StreamsOptions.IdleClockDelay"/>. Records for closed
+/// windows are dropped and counted.
 /// </summary>
 public sealed class TimeWindows
 {
