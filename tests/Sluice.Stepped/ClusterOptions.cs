@@ -17,6 +17,9 @@ internal sealed record ClusterOptions
     /// <summary>The distance between the resume points of a log, or null for that of real nodes.</summary>
     public int? ResumeIntervalBytes { get; init; }
 
+    /// <summary>How many partitions the controller decides in one turn, or null for as many as a real one.</summary>
+    public int? PartitionsPerTurn { get; init; }
+
     /// <summary>The memory that the node with an id believes to have.</summary>
     public Func<int, long> MemoryBytesOf { get; init; } = static _ => 1L << 30;
 

@@ -95,6 +95,7 @@ internal sealed class SteppedMember : ISteppedHost
         {
             KeepsAuditLog = _settings.Properties.All.Any(static setting => setting.Name == "sluice.audit.enable"),
             LoopLimit = 1,
+            PartitionsPerTurn = _cluster.Options.PartitionsPerTurn,
             Descriptors = new DescriptorShares(_cluster.Options.LogFiles, Connections: int.MaxValue),
             MemoryBytes = _cluster.Options.MemoryBytesOf(Id),
             OpenCloudStore = _ => _cluster.Store,

@@ -142,17 +142,11 @@ public sealed class BalanceDecisions
         _directories.Take(brokerId, Image.Topics, now);
 
     /// <summary>An operator has begun or cancelled reassignments, and may be about to send more.</summary>
-    internal void OnReassigned(AlterPartitionReassignmentsResponse response)
+    internal void OnReassigned(TopicPartition partition)
     {
-        foreach (AlterPartitionReassignmentsResponseTopic topic in response.Responses)
-        {
-            foreach (var partition in topic.Partitions.Where(static partition => partition.ErrorCode == 0))
-            {
-                _moves.Disown(new TopicPartition(topic.Name, partition.PartitionIndex));
-                _hasOperatorActed = true;
-            }
-        }
-        if (_hasOperatorActed) DropPlan("an operator reassigns partitions");
+        _moves.Disown(partition);
+        _hasOperatorActed = true;
+        DropPlan("an operator reassigns partitions");
     }
 
     private static MetadataRecord NoteMembers(string? members) => MetadataRecord.V0(

@@ -13,35 +13,45 @@ namespace Sluice.Metadata.Controller;
 internal sealed class BestLogElections
 {
     private Dictionary<(Uuid TopicId, int Partition, int LeaderEpoch), Instant> _since = [];
+    private Instant _now; // of the last call, so that a long sweep does not date a wait back to its own beginning
 
     /// <summary>What the partitions waited for at the last decision.</summary>
     public List<LeaderWait> Waits { get; private set; } = [];
 
-    public List<MetadataRecord> Decide(ControllerView view, Instant now)
+    /// <summary>The waits, by the brokers that they wait for and by their limit.</summary>
+    public Dictionary<(string Brokers, long LimitMs), List<LeaderWait>> WaitsByCause { get; private set; } = [];
+
+    /// <summary>Adds to the records of the present decision, and returns them.</summary>
+    public List<MetadataRecord> Decide(Controller controller, Instant now, List<MetadataRecord> records)
     {
-        var round = new Round(view, WaitLimits.Of(view.Layers), now, _since);
-        foreach (TopicImage topic in view.Image.Topics.LeaderlessCount == 0 ? [] : view.Image.Topics.ByName.Values)
-        {
-            bool? allowsUnclean = null;
-            for (int i = 0; i < topic.Partitions.Length; i++)
-            {
-                if (topic.Partitions[i] is not { HasLeader: false, Replicas.Length: > 1 } partition) continue;
-                if (partition.Replicas.Any(view.Image.Cluster.IsActive))
-                    round.Decide(topic, i, allowsUnclean ??= view.AllowsUncleanElection(topic.Name));
-            }
-        }
-        (_since, Waits) = (round.Since, round.Waits);
-        return round.Records;
+        TopicsImage topics = controller.Image.Topics;
+        _now = now;
+        if (records.Count == 0 && !topics.HasAny(PartitionTrait.Leaderless)) (_since, Waits, WaitsByCause) = ([], [], []);
+        else controller.Sweeps.Begin(new Sweep(Steps) { Kind = SweepKind.BestLogs }, topics.PartitionCount, records);
+        return records;
     }
 
-    private sealed class Round(ControllerView view, WaitLimits limits, Instant now, Dictionary<(Uuid, int, int), Instant> before)
+    private IEnumerable<int> Steps(Sweep sweep)
     {
-        public List<MetadataRecord> Records { get; } = [];
+        var round = new Round(sweep, WaitLimits.Of(sweep.View.Layers), _since);
+        IEnumerable<TopicImage> topics = sweep.View.Image.Topics.FindAll(PartitionTrait.Leaderless);
+        foreach (int cost in sweep.Visit(topics, NeedsComparison, (topic, id) => round.Decide(topic, id, _now))) yield return cost;
+        (_since, Waits, WaitsByCause) = (round.Since, round.Waits, round.WaitsByCause);
+
+        bool NeedsComparison(PartitionImage partition) =>
+            partition is { HasLeader: false, Replicas.Length: > 1 } && partition.Replicas.Any(sweep.View.Image.Cluster.IsActive);
+    }
+
+    private sealed class Round(Sweep sweep, WaitLimits limits, Dictionary<(Uuid, int, int), Instant> before)
+    {
         public List<LeaderWait> Waits { get; } = [];
+        public Dictionary<(string, long), List<LeaderWait>> WaitsByCause { get; } = [];
         public Dictionary<(Uuid, int, int), Instant> Since { get; } = [];
 
-        public void Decide(TopicImage topic, int id, bool allowsUnclean)
+        public void Decide(TopicImage topic, int id, Instant now)
         {
+            ControllerView view = sweep.View;
+            bool allowsUnclean = view.AllowsUncleanElection(topic.Name);
             PartitionImage partition = topic.Partitions[id];
             LeaderWait? wait = null;
 
@@ -49,17 +59,21 @@ internal sealed class BestLogElections
             var change = new PartitionChange(view, topic.Name, topic.Id, id, partition)
             {
                 Election = allowsUnclean ? ElectionKind.Unclean : ElectionKind.Online,
-                BestLog = view.Reports.CanCompare(partition) ? Choose(topic, id, allowsUnclean, out wait) : null,
+                BestLog = view.Reports.CanCompare(partition) ? Choose(topic, id, allowsUnclean, now, out wait) : null,
             };
             MetadataRecord? record = change.Build();
-            if (record is { } changed) Records.Add(changed);
-            if (wait is not null && record?.Message is not PartitionChangeRecord { Leader: >= 0 }) Waits.Add(wait);
+            sweep.Add(record);
+            if (wait is null || record?.Message is PartitionChangeRecord { Leader: >= 0 }) return;
+            Waits.Add(wait);
+            (string, long) cause = (string.Join(',', wait.Brokers.Order()), wait.LimitMs);
+            if (WaitsByCause.TryGetValue(cause, out List<LeaderWait>? same)) same.Add(wait);
+            else WaitsByCause.Add(cause, [wait]);
         }
 
-        private int? Choose(TopicImage topic, int id, bool allowsUnclean, out LeaderWait? wait)
+        private int? Choose(TopicImage topic, int id, bool allowsUnclean, Instant now, out LeaderWait? wait)
         {
             PartitionImage partition = topic.Partitions[id];
-            var logs = new LogComparison(view, topic.Id, id, partition);
+            var logs = new LogComparison(sweep.View, topic.Id, id, partition);
             ImmutableArray<int> needed = allowsUnclean && logs.Best is not null ? [] : logs.FindNeeded();
             if (!needed.IsEmpty)
             {

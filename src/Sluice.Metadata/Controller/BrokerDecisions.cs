@@ -15,10 +15,13 @@ public sealed class BrokerDecisions
     /// <summary>The partitions that got no leader from the last comparison of logs, because better ones may still come.</summary>
     public IReadOnlyList<LeaderWait> LeaderWaits => _bestLogs.Waits;
 
+    /// <inheritdoc cref="BestLogElections.WaitsByCause"/>
+    internal IReadOnlyDictionary<(string Brokers, long LimitMs), List<LeaderWait>> LeaderWaitsByCause => _bestLogs.WaitsByCause;
+
     /// <summary>Decides on BrokerRegistration. <paramref name="nextOffset"/> is the offset that the first record will get.</summary>
     public ControllerResult<BrokerRegistrationResponse> Register(
         BrokerRegistrationRequest request, short version, long nextOffset, Instant now) =>
-        BrokerRegistrations.Register(_controller.View, _controller.Sessions, request, version, nextOffset, now, isOwn: false);
+        BrokerRegistrations.Register(_controller, request, version, nextOffset, now, isOwn: false);
 
     /// <summary>
     /// Registers the broker in the controller's own process. This process has locked the directories in the request, so an earlier process
@@ -27,31 +30,36 @@ public sealed class BrokerDecisions
     /// </summary>
     public ControllerResult<BrokerRegistrationResponse> RegisterOwn(
         BrokerRegistrationRequest request, short version, long nextOffset, Instant now) =>
-        BrokerRegistrations.Register(_controller.View, _controller.Sessions, request, version, nextOffset, now, isOwn: true);
+        BrokerRegistrations.Register(_controller, request, version, nextOffset, now, isOwn: true);
 
     /// <summary>Decides on BrokerHeartbeat. <paramref name="nextOffset"/> is the offset that the first record will get.</summary>
     public ControllerResult<BrokerHeartbeatResponse> Heartbeat(BrokerHeartbeatRequest request, long nextOffset, Instant now)
     {
         ControllerView view = _controller.View;
-        bool isNews = view.Image.Cluster.Broker(request.BrokerId)?.Epoch == request.BrokerEpoch
-            && view.Reports.OnHeartbeat(request, view.Image.Topics, now);
+        bool isRegistered = view.Image.Cluster.Broker(request.BrokerId)?.Epoch == request.BrokerEpoch;
+        if (isRegistered && _controller.Sweeps.FindFor(request.BrokerId) is { } earlier)
+        {
+            _controller.Sessions.OnHeartbeat(request.BrokerId, now, request.CurrentMetadataOffset);
+            return new([], new BrokerHeartbeatResponse()) { Awaits = earlier, IsPostponed = true };
+        }
+
+        bool isNews = isRegistered && view.Reports.OnHeartbeat(request, view.Image.Topics, now);
         ControllerResult<BrokerHeartbeatResponse> result =
-            BrokerHeartbeats.Decide(view, _controller.Sessions, request, nextOffset, now, _controller.Demotions.MayUnfence(request));
+            BrokerHeartbeats.Decide(_controller, request, nextOffset, now, _controller.Demotions.MayUnfence(request));
         result.Response.WantsLoad = result.Response.ErrorCode == 0 && _controller.Balance.OnHeartbeat(request, now);
         result.Response.KeptReplicasVersion = _controller.KeptTopics.Reports.OnHeartbeat(request, view.Image);
         if (result.Response.ErrorCode == 0) result.Response.LogDirMoves = _controller.Balance.TakeDirectoryMoves(request.BrokerId, now);
         if (!isNews) return result;
 
         // In the same decision, so that a broker that is unfenced finds its partitions with leaders.
-        if (result.Records.Count > 0) view = _controller.Preview(result.Records, view.Image.Provenance);
-        return result with { Records = [.. result.Records, .. _bestLogs.Decide(view, now)] };
+        return result with { Records = _bestLogs.Decide(_controller, now, [.. result.Records]) };
     }
 
     /// <summary>Lets the best log lead in the partitions that have waited long enough for better ones. Called every second.</summary>
-    public IReadOnlyList<MetadataRecord> ElectBestLogs(Instant now) => _bestLogs.Decide(_controller.View, now);
+    public IReadOnlyList<MetadataRecord> ElectBestLogs(Instant now) => _bestLogs.Decide(_controller, now, []);
 
     public ControllerResult<UnregisterBrokerResponse> Unregister(UnregisterBrokerRequest request) =>
-        BrokerRegistrations.Unregister(_controller.View, request.BrokerId);
+        BrokerRegistrations.Unregister(_controller, request.BrokerId);
 
     public ControllerResult<ControllerRegistrationResponse> RegisterController(ControllerRegistrationRequest request) =>
         BrokerRegistrations.RegisterController(_controller.View, request);
@@ -68,12 +76,9 @@ public sealed class BrokerDecisions
     public IReadOnlyList<MetadataRecord> FenceEnded(int brokerId)
     {
         _controller.Sessions.Forget(brokerId);
-        return BrokerFencing.Fence(_controller.View, brokerId);
+        return BrokerFencing.Fence(_controller, brokerId);
     }
 
-    /// <summary>
-    /// Fences the broker whose session ended first. The caller appends the records and calls this again, until there are none.
-    /// </summary>
-    public IReadOnlyList<MetadataRecord> FenceStale(Instant now) =>
-        BrokerFencing.FenceStale(_controller.View, _controller.Sessions, now);
+    /// <summary>Fences the brokers whose sessions have ended.</summary>
+    public IReadOnlyList<MetadataRecord> FenceStale(Instant now) => BrokerFencing.FenceStale(_controller, now);
 }

@@ -8,31 +8,39 @@ namespace Sluice.Metadata.Controller;
 /// <summary>Fences brokers that send no heartbeats any more, have ended or want to stop. Their partitions get other leaders.</summary>
 internal static class BrokerFencing
 {
-    /// <summary>Fences the broker whose session ended first, if there is one. Call it again until it returns no records.</summary>
-    public static List<MetadataRecord> FenceStale(ControllerView view, BrokerSessions sessions, Instant now)
+    /// <summary>Fences the brokers whose sessions have ended, in the order in which that happened.</summary>
+    public static List<MetadataRecord> FenceStale(Controller controller, Instant now)
     {
-        BrokerImage? oldest = null;
-        foreach (BrokerImage broker in view.Image.Cluster.Brokers.Values)
-        {
-            if (broker.Fenced || sessions.IsLive(broker.Id, now)) continue;
-            if (oldest is null || sessions.Deadline(broker.Id) < sessions.Deadline(oldest.Id)) oldest = broker;
-        }
+        BrokerImage[] stale =
+        [
+            .. from broker in controller.Image.Cluster.Brokers.Values
+            where CanFence(controller, broker) && !controller.Sessions.IsLive(broker.Id, now)
+            orderby controller.Sessions.Deadline(broker.Id).Nanoseconds
+            select broker,
+        ];
         List<MetadataRecord> records = [];
-        if (oldest is not null) Fence(view, oldest, records);
+        if (stale.Length > 0) Fence(controller, stale, records);
         return records;
     }
 
-    /// <summary>Fences a broker, unless it is fenced already.</summary>
-    public static List<MetadataRecord> Fence(ControllerView view, int brokerId)
+    /// <summary>Fences a broker, unless it is fenced already, or a sweep for it must end first.</summary>
+    public static List<MetadataRecord> Fence(Controller controller, int brokerId)
     {
         List<MetadataRecord> records = [];
-        if (view.Image.Cluster.Broker(brokerId) is { Fenced: false } broker) Fence(view, broker, records);
+        if (controller.Image.Cluster.Broker(brokerId) is { } broker && CanFence(controller, broker)) Fence(controller, [broker], records);
         return records;
     }
 
-    public static void Fence(ControllerView view, BrokerImage broker, List<MetadataRecord> records)
+    public static Sweep? Fence(Controller controller, BrokerImage[] brokers, List<MetadataRecord> records)
     {
-        LeaderAndIsrChanges.AddBrokerLeft(view, broker.Id, uncleanly: false, records);
-        records.Add(MetadataRecord.V0(new BrokerRegistrationChangeRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = 1 }));
+        int[] ids = [.. brokers.Select(static broker => broker.Id)];
+        var departure = new Departure(ids, Departure.AsFenced, sweep => sweep.Records.AddRange(brokers.Select(CreateRecord)));
+        return departure.Begin(controller, records);
     }
+
+    private static bool CanFence(Controller controller, BrokerImage broker) =>
+        !broker.Fenced && controller.Sweeps.FindFor(broker.Id) is null;
+
+    private static MetadataRecord CreateRecord(BrokerImage broker) =>
+        MetadataRecord.V0(new BrokerRegistrationChangeRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = 1 });
 }

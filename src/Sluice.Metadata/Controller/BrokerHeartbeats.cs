@@ -15,8 +15,9 @@ internal static class BrokerHeartbeats
 {
     /// <summary>Decides on one heartbeat. A fenced broker stays so unless <paramref name="mayUnfence"/> is true.</summary>
     public static ControllerResult<BrokerHeartbeatResponse> Decide(
-        ControllerView view, BrokerSessions sessions, BrokerHeartbeatRequest request, long nextOffset, Instant now, bool mayUnfence = true)
+        Controller controller, BrokerHeartbeatRequest request, long nextOffset, Instant now, bool mayUnfence)
     {
+        (ControllerView view, BrokerSessions sessions) = (controller.View, controller.Sessions);
         BrokerImage? broker = view.Image.Cluster.Broker(request.BrokerId);
         if (broker is null || broker.Epoch != request.BrokerEpoch)
             return new([], new BrokerHeartbeatResponse { ErrorCode = (short)ErrorCode.StaleBrokerEpoch });
@@ -26,38 +27,36 @@ internal static class BrokerHeartbeats
 
         // A lost directory and a new state can affect the same partitions, and both are computed from the same image. So the state changes
         // with the next heartbeat.
-        bool hasLostDirectory = AddLostDirectories(view, broker, request, records);
-        BrokerState next = hasLostDirectory ? before : GetNextState(view, sessions, broker, request, isReady: caughtUp && mayUnfence);
-        switch (next)
+        Departure? fromDirectories = LeaveLostDirectories(view, broker, request);
+        BrokerState next = fromDirectories is null ? GetNextState(view, sessions, broker, request, caughtUp && mayUnfence) : before;
+        Sweep? rest = (before, next) switch
         {
-            case BrokerState.Fenced when before == BrokerState.Unfenced:
-                BrokerFencing.Fence(view, broker, records);
-                break;
-            case BrokerState.Unfenced when before == BrokerState.Fenced:
-                records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = -1 }));
-                LeaderAndIsrChanges.AddBrokerUnfenced(view, broker.Id, records);
-                break;
-            case BrokerState.ControlledShutdown when before == BrokerState.Unfenced:
-                records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, InControlledShutdown = 1 }));
-                LeaderAndIsrChanges.AddBrokerLeft(view, broker.Id, uncleanly: false, records);
-                sessions.SetControlledShutdownOffset(broker.Id, nextOffset + records.Count - 1);
-                break;
-            case BrokerState.ShutdownNow when before != BrokerState.Fenced:
-                BrokerFencing.Fence(view, broker, records);
-                break;
-        }
+            (not BrokerState.Fenced, BrokerState.Fenced or BrokerState.ShutdownNow) => BrokerFencing.Fence(controller, [broker], records),
+            (BrokerState.Fenced, BrokerState.Unfenced) => LeaderAndIsrChanges.Unfence(
+                controller, broker, CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = -1 }), records),
+            (BrokerState.Unfenced, BrokerState.ControlledShutdown) => ShutDown(sessions, broker).Begin(controller, records, nextOffset),
+            _ => fromDirectories?.Begin(controller, records),
+        };
         AddCordonedDirectories(view, broker, request, records);
 
         // This was its last heartbeat. The next run of the broker may register at once.
         if (next == BrokerState.ShutdownNow) sessions.Forget(broker.Id);
         else sessions.OnHeartbeat(broker.Id, now, request.CurrentMetadataOffset);
-        return new(records, new BrokerHeartbeatResponse
+        var response = new BrokerHeartbeatResponse
         {
             IsCaughtUp = caughtUp,
             IsFenced = next is BrokerState.Fenced or BrokerState.ShutdownNow,
             ShouldShutDown = next == BrokerState.ShutdownNow,
-        }, IsAtomic: false);
+        };
+        return new(records, response, IsAtomic: false) { Awaits = rest };
     }
+
+    private static Departure ShutDown(BrokerSessions sessions, BrokerImage broker) =>
+        new([broker.Id], static before => before with { InControlledShutdown = true }, sweep =>
+        {
+            sessions.SetControlledShutdownOffset(broker.Id, sweep.NextOffset);
+            sweep.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, InControlledShutdown = 1 }));
+        });
 
     private static BrokerState GetState(BrokerImage broker) => broker switch
     {
@@ -77,9 +76,9 @@ internal static class BrokerHeartbeats
             case BrokerState.Unfenced:
                 if (request.WantFence) return request.WantShutDown ? BrokerState.ShutdownNow : BrokerState.Fenced;
                 if (!request.WantShutDown) return BrokerState.Unfenced;
-                return LeaderAndIsrChanges.LeadsAny(view.Image, broker.Id) ? BrokerState.ControlledShutdown : BrokerState.ShutdownNow;
+                return view.Image.Topics.RolesOf(broker.Id).Leaders > 0 ? BrokerState.ControlledShutdown : BrokerState.ShutdownNow;
             default:
-                if (LeaderAndIsrChanges.LeadsAny(view.Image, broker.Id)) return BrokerState.ControlledShutdown;
+                if (view.Image.Topics.RolesOf(broker.Id).Leaders > 0) return BrokerState.ControlledShutdown;
                 long must = sessions.ControlledShutdownOffset(broker.Id);
                 foreach (BrokerImage other in view.Image.Cluster.Brokers.Values)
                 {
@@ -92,18 +91,17 @@ internal static class BrokerHeartbeats
     }
 
     /// <summary>
-    /// Gives other leaders to the partitions in directories that the broker reports as offline for the first time. Returns false if there
+    /// Gives other leaders to the partitions in directories that the broker reports as offline for the first time. Returns null if there
     /// are none. A broker that has lost its last directory stops, and there is no record for that.
     /// </summary>
-    private static bool AddLostDirectories(
-        ControllerView view, BrokerImage broker, BrokerHeartbeatRequest request, List<MetadataRecord> records)
+    private static Departure? LeaveLostDirectories(ControllerView view, BrokerImage broker, BrokerHeartbeatRequest request)
     {
-        if (!MetadataVersions.HasDirectories(view.MetadataVersion) || request.OfflineLogDirs.Count == 0) return false;
+        if (!MetadataVersions.HasDirectories(view.MetadataVersion) || request.OfflineLogDirs.Count == 0) return null;
         ImmutableArray<Uuid> online = [.. broker.Directories.Except(request.OfflineLogDirs)];
-        if (online.IsEmpty || online.Length == broker.Directories.Length) return false;
-        LeaderAndIsrChanges.AddDirectoriesLost(view, broker with { Directories = online }, records);
-        records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, LogDirs = [.. online] }));
-        return true;
+        if (online.IsEmpty || online.Length == broker.Directories.Length) return null;
+        BrokerImage after = broker with { Directories = online };
+        MetadataRecord record = CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, LogDirs = [.. online] });
+        return new([broker.Id], _ => after, sweep => sweep.Add(record)) { Spares = one => ControllerView.HasDirectory(one, after) };
     }
 
     private static void AddCordonedDirectories(

@@ -29,27 +29,51 @@ internal static class BrokerRegistrations
     /// request.
     /// </summary>
     public static ControllerResult<BrokerRegistrationResponse> Register(
-        ControllerView view, BrokerSessions sessions, BrokerRegistrationRequest request, short version, long nextOffset,
-        Instant now, bool isOwn)
+        Controller controller, BrokerRegistrationRequest request, short version, long nextOffset, Instant now, bool isOwn)
     {
+        (ControllerView view, BrokerSessions sessions) = (controller.View, controller.Sessions);
         ApiError error = Check(view, sessions, request, now, isOwn);
         if (error.Code == ErrorCode.DuplicateBrokerRegistration) view.Reports.OnStarting(request.BrokerId, now);
         if (error.IsFailure) return new([], new BrokerRegistrationResponse { ErrorCode = (short)error.Code });
+        var response = new BrokerRegistrationResponse();
+        if (controller.Sweeps.FindFor(request.BrokerId) is { } earlier)
+        {
+            view.Reports.OnStarting(request.BrokerId, now);
+            return new([], response) { Awaits = earlier, IsPostponed = true };
+        }
+        BrokerImage? old = view.Image.Cluster.Broker(request.BrokerId);
+        if (old?.IncarnationId == request.IncarnationId) return new([Admit(view, request, nextOffset, response)], response, false);
+
+        // A broker that was unregistered may still be an eligible leader replica, and nobody knows how it has stopped.
+        bool uncleanly = version >= 3 && request.PreviousBrokerEpoch != old?.Epoch;
+        view.Reports.OnStarting(request.BrokerId, now);
+        view.Reports.OnRegistered(request.BrokerId, hasStoppedCleanly: !uncleanly);
+        List<MetadataRecord> records = [];
+        var departure = new Departure([request.BrokerId], Departure.AsFenced, Conclude)
+        {
+            IsUnclean = uncleanly && view.EligibleLeaderReplicas,
+        };
+        return new(records, response, IsAtomic: false) { Awaits = departure.Begin(controller, records, nextOffset) };
+
+        // Between the turns, a feature may have been raised, or the old process may have been heard again.
+        void Conclude(Sweep sweep)
+        {
+            response.ErrorCode = (short)Check(sweep.View, sessions, request, now, isOwn).Code;
+            if (response.ErrorCode == 0) sweep.Add(Admit(sweep.View, request, sweep.NextOffset, response));
+            else LeaderAndIsrChanges.ElectLeaderless(controller, records: null);
+        }
+    }
+
+    /// <summary>Returns the record of a registration that will get this offset, and puts the broker's epoch into the response.</summary>
+    private static MetadataRecord Admit(
+        ControllerView view, BrokerRegistrationRequest request, long offset, BrokerRegistrationResponse response)
+    {
         BrokerImage? old = view.Image.Cluster.Broker(request.BrokerId);
         bool sameIncarnation = old is not null && old.IncarnationId == request.IncarnationId;
-        List<MetadataRecord> records = [];
-        if (!sameIncarnation)
-        {
-            // A broker that was unregistered may still be an eligible leader replica, and nobody knows how it has stopped.
-            bool uncleanly = version >= 3 && request.PreviousBrokerEpoch != old?.Epoch;
-            view.Reports.OnStarting(request.BrokerId, now);
-            view.Reports.OnRegistered(request.BrokerId, hasStoppedCleanly: !uncleanly);
-            LeaderAndIsrChanges.AddBrokerLeft(view, request.BrokerId, uncleanly && view.EligibleLeaderReplicas, records);
-        }
         var broker = new BrokerImage
         {
             Id = request.BrokerId,
-            Epoch = sameIncarnation ? old!.Epoch : nextOffset + records.Count,
+            Epoch = sameIncarnation ? old!.Epoch : offset,
             IncarnationId = request.IncarnationId,
             Endpoints = [.. request.Listeners.Select(l => new EndpointImage(l.Name, l.Host, l.Port, l.SecurityProtocol))],
             Features = request.Features.ToImmutableSortedDictionary(
@@ -60,14 +84,15 @@ internal static class BrokerRegistrations
             Directories = MetadataVersions.HasDirectories(view.MetadataVersion) ? [.. request.LogDirs.Order()] : [],
             CordonedDirectories = sameIncarnation ? old!.CordonedDirectories : default,
         };
-        records.Add(ClusterRecords.Write(broker, view.MetadataVersion));
-        return new(records, new BrokerRegistrationResponse { BrokerEpoch = broker.Epoch }, IsAtomic: false);
+        response.BrokerEpoch = broker.Epoch;
+        return ClusterRecords.Write(broker, view.MetadataVersion);
     }
 
     /// <summary>Removes the registration of a broker, whether it runs or not.</summary>
-    public static ControllerResult<UnregisterBrokerResponse> Unregister(ControllerView view, int brokerId)
+    public static ControllerResult<UnregisterBrokerResponse> Unregister(Controller controller, int brokerId)
     {
-        if (view.Image.Cluster.Broker(brokerId) is not { } broker)
+        if (controller.Sweeps.FindFor(brokerId) is { } earlier) return new([], new()) { Awaits = earlier, IsPostponed = true };
+        if (controller.Image.Cluster.Broker(brokerId) is not { } broker)
             return new([], new UnregisterBrokerResponse
             {
                 ErrorCode = (short)ErrorCode.BrokerIdNotRegistered,
@@ -75,10 +100,12 @@ internal static class BrokerRegistrations
                     System.Globalization.CultureInfo.InvariantCulture, $"Broker ID {brokerId} is not currently registered"),
             });
         List<MetadataRecord> records = [];
-        LeaderAndIsrChanges.AddBrokerLeft(view, brokerId, uncleanly: false, records);
-        records.Add(MetadataRecord.V0(new UnregisterBrokerRecord { BrokerId = brokerId, BrokerEpoch = broker.Epoch }));
-        CordonChanges.AddLift(view, brokerId, records);
-        return new(records, new UnregisterBrokerResponse(), IsAtomic: false);
+        var departure = new Departure([brokerId], Departure.AsFenced, sweep =>
+        {
+            sweep.Add(MetadataRecord.V0(new UnregisterBrokerRecord { BrokerId = brokerId, BrokerEpoch = broker.Epoch }));
+            CordonChanges.AddLift(sweep.View, brokerId, sweep.Records);
+        });
+        return new(records, new UnregisterBrokerResponse(), IsAtomic: false) { Awaits = departure.Begin(controller, records) };
     }
 
     /// <summary>Registers a controller (KIP-919).</summary>

@@ -32,7 +32,7 @@ internal static class ConfigRecords
             if (view.Image.Topics.Find(topicName) is { } topic) KeepCandidates(view, topic, into);
             return;
         }
-        foreach (TopicImage topic in view.Image.Topics.ByName.Values) KeepCandidates(view, topic, into);
+        foreach (TopicImage topic in view.Image.Topics.FindAll(PartitionTrait.Leaderless)) KeepCandidates(view, topic, into);
     }
 
     /// <summary>

@@ -9,7 +9,8 @@ namespace Sluice.Metadata.Controller;
 
 /// <summary>
 /// The rules of the active controller. A decision looks at the state and returns records, but changes nothing except the sessions and
-/// reports of brokers. Whoever appends the records first calls <see cref="Preview"/>, which finds errors in them, and passes the result to
+/// reports of brokers, and the queue of sweeps.
+/// Whoever appends the records first calls <see cref="Preview"/>, which finds errors in them, and passes the result to
 /// <see cref="Accept"/> when they are in the log. Owned by the metadata lane, which creates another controller for each epoch in which this
 /// node leads.
 /// </summary>
@@ -23,6 +24,7 @@ public sealed class Controller
         _settings = settings;
         View = new ControllerView(image, settings);
         _sessions = new BrokerSessions { TimeoutMs = View.Layers.Long("broker.session.timeout.ms") };
+        Sweeps = new SweepQueue(this);
         Brokers = new BrokerDecisions(this);
         Topics = new TopicDecisions(this);
         Configs = new ConfigDecisions(this);
@@ -45,6 +47,7 @@ public sealed class Controller
     public BalanceDecisions Balance { get; }
     internal DemotionDecisions Demotions { get; }
     internal KeptTopicDecisions KeptTopics { get; }
+    internal SweepQueue Sweeps { get; }
 
     /// <summary>The state and the settings that decisions look at.</summary>
     public ControllerView View { get; private set; }
@@ -56,12 +59,17 @@ public sealed class Controller
     /// Returns what decisions would look at after these records, and changes nothing. Throws <see cref="MetadataFaultException"/> if a
     /// record does not fit the state before it.
     /// </summary>
-    public ControllerView Preview(IEnumerable<MetadataRecord> records, Provenance last)
+    public ControllerView Preview(IEnumerable<MetadataRecord> records, Provenance last) => PreviewWithDelta(records, last).Next;
+
+    internal (ControllerView Next, MetadataDelta Delta) PreviewWithDelta(IEnumerable<MetadataRecord> records, Provenance last)
     {
-        var delta = new MetadataDelta(View.Image);
+        var delta = new MetadataDelta(View.Written);
         foreach (MetadataRecord record in records) delta.Replay(record.Message);
-        return new ControllerView(delta.Build(last), _settings) { Reports = View.Reports };
+        return (CreateView(delta.Build(last)), delta);
     }
+
+    /// <summary>Sweeps are about to change other brokers than before.</summary>
+    internal void RefreshView() => View = CreateView(View.Written);
 
     /// <summary>The records that lead to <paramref name="next"/> were appended.</summary>
     public void Accept(ControllerView next, IEnumerable<MetadataRecord> records, Instant now)
@@ -71,6 +79,7 @@ public sealed class Controller
         {
             if (record.Message is RegisterBrokerRecord registered) _sessions.Reset(registered.BrokerId, now);
             else if (record.Message is UnregisterBrokerRecord gone) Forget(gone.BrokerId);
+            else if (record.Message is TopicRecord { RestoredPartitions: not null }) Sweeps.OnTopicRestored();
             else Tokens.OnAppended(record.Message);
         }
     }
@@ -91,6 +100,9 @@ public sealed class Controller
         List<MetadataRecord> records = [];
         if (openTransaction) records.Add(MetadataRecord.V0(new AbortTransactionRecord { Reason = "Controller failover" }));
         if (Image.Features.MetadataVersion < 0) records.AddRange(BootstrapMetadata.ForEmptyLog(View, bootstrap));
+
+        // The last controller may have left a sweep half done, so that a partition has no leader although its broker is active.
+        if (Sweeps.IsClusterLarge) LeaderAndIsrChanges.ElectLeaderless(this, records);
         return records;
     }
 
@@ -99,6 +111,9 @@ public sealed class Controller
     /// </summary>
     public IReadOnlyList<MetadataRecord> CreateNoOp() =>
         MetadataVersions.Minimum <= Image.Features.MetadataVersion ? [MetadataRecord.V0(new NoOpRecord())] : [];
+
+    private ControllerView CreateView(MetadataImage written) =>
+        new ControllerView(written, _settings) { Reports = View.Reports }.Anticipate([.. Sweeps.Brokers]);
 
     private void Forget(int brokerId)
     {

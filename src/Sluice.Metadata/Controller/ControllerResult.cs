@@ -15,4 +15,10 @@ public sealed record ControllerResult<TResponse>(IReadOnlyList<MetadataRecord> R
 {
     /// <summary>The higher <c>kraft.version</c> that the quorum must have from now on, or null if it does not change.</summary>
     public short? KRaftVersion { get; init; }
+
+    /// <summary>The sweep that completes the decision and the response, if one turn was not enough.</summary>
+    internal Sweep? Awaits { get; init; }
+
+    /// <summary>True if <see cref="Awaits"/> belongs to an earlier decision. The request is decided again when that has ended.</summary>
+    internal bool IsPostponed { get; init; }
 }

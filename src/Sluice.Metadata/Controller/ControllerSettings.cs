@@ -11,4 +11,7 @@ public sealed record ControllerSettings(int NodeId, string ClusterId, IReadOnlyD
 
     /// <summary>The memory for all tokens. Every user may create tokens, so they must not take the room of topics and ACLs.</summary>
     public long MaxTokenBytes { get; init; }
+
+    /// <summary>A decision about more partitions is a <see cref="Sweep"/> of several turns, which the owner must run.</summary>
+    internal int PartitionsPerTurn { get; init; } = int.MaxValue;
 }

@@ -11,10 +11,13 @@ public sealed class ControllerView
     /// <summary>The most records that a client may cause with one request, as in Kafka.</summary>
     public const int MaxRecordsPerOperation = 10_000;
 
+    private TopicRules? _lastTopic;
+
     public ControllerView(MetadataImage image, ControllerSettings settings)
     {
-        Image = image;
+        Image = Written = image;
         Settings = settings;
+        EligibleLeaderReplicas = image.Features.EligibleLeaderReplicas;
         Layers = new BrokerConfigLayers(image.Configs, settings.NodeId, settings.StaticSettings);
         Demoted = DemotedBrokers.Of(image.Configs);
     }
@@ -23,26 +26,29 @@ public sealed class ControllerView
     public ControllerSettings Settings { get; }
     public BrokerConfigLayers Layers { get; }
 
+    /// <summary>What the log says. <see cref="Image"/> differs from it by <see cref="Sweep.Brokers"/>.</summary>
+    internal MetadataImage Written { get; private init; }
+
     internal DemotedBrokers Demoted { get; }
 
     /// <summary>What brokers have said about their logs. Unlike the rest, it belongs to the controller, and heartbeats change it.</summary>
     internal BrokerReports Reports { get; init; } = new();
 
     public short MetadataVersion => Image.Features.MetadataVersion;
-    public bool EligibleLeaderReplicas => Image.Features.EligibleLeaderReplicas;
+    public bool EligibleLeaderReplicas { get; }
 
     /// <summary>The version of Partition records.</summary>
     public short PartitionVersion => MetadataVersions.PartitionVersion(MetadataVersion, EligibleLeaderReplicas);
 
     /// <summary>Returns the <c>min.insync.replicas</c> of a topic.</summary>
-    public int MinInSyncReplicas(string topic) => TopicOrGroupConfig.OfTopic(topic, Layers).Int("min.insync.replicas");
+    public int MinInSyncReplicas(string topic) => RulesOf(topic).MinInSyncReplicas;
 
     /// <summary>
     /// Returns how many in-sync replicas a demotion must leave to a topic, so that each possible leader still takes writes.
     /// </summary>
     internal int MinInSyncReplicasOfLeaders(string topic)
     {
-        bool isOfTopic = Image.Configs.Value(ConfigResource.Topic(topic), "min.insync.replicas") is not null;
+        bool isOfTopic = RulesOf(topic).HasOwnMinimum;
         return isOfTopic ? MinInSyncReplicas(topic) : Math.Max(MinInSyncReplicas(topic), Reports.MinInSyncReplicas);
     }
 
@@ -50,7 +56,7 @@ public sealed class ControllerView
     public ElectionKind ElectionFor(string topic) => AllowsUncleanElection(topic) ? ElectionKind.Unclean : ElectionKind.Online;
 
     /// <summary>Returns true if the partitions of a topic may lose records rather than have no leader.</summary>
-    public bool AllowsUncleanElection(string topic) => TopicOrGroupConfig.OfTopic(topic, Layers).Boolean("unclean.leader.election.enable");
+    public bool AllowsUncleanElection(string topic) => RulesOf(topic).AllowsUncleanElection;
 
     /// <summary>Returns the directory of a new replica on a broker, as far as the controller can know it.</summary>
     public Uuid DefaultDirectory(int brokerId) => Image.Cluster.Broker(brokerId)?.DefaultDirectory ?? ReplicaDirectories.Migrating;
@@ -58,7 +64,9 @@ public sealed class ControllerView
     /// <summary>Returns true if the broker is active, and the directory of its replica is online.</summary>
     public bool IsOnline(PartitionImage partition, int brokerId)
     {
-        BrokerImage? broker = Image.Cluster.Broker(brokerId);
+        // A broker that leaves counts until its sweep takes it out of this ISR. Otherwise an unclean election could pass it over.
+        bool isInSync = partition.HasLeader && partition.Isr.AsSpan().Contains(brokerId);
+        BrokerImage? broker = (isInSync ? Written : Image).Cluster.Broker(brokerId);
         return broker is { IsActive: true } && HasDirectory(partition, broker);
     }
 
@@ -71,4 +79,24 @@ public sealed class ControllerView
         foreach (int replica in replicas) directories.Add(DefaultDirectory(replica));
         return directories.MoveToImmutable();
     }
+
+    /// <summary>Returns the view in which these brokers have changed already.</summary>
+    internal ControllerView Anticipate(IReadOnlyList<BrokerImage> brokers)
+    {
+        if (brokers.Count == 0) return this;
+        var changed = brokers.Select(static broker => KeyValuePair.Create(broker.Id, broker));
+        ClusterImage cluster = Image.Cluster with { Brokers = Image.Cluster.Brokers.SetItems(changed) };
+        return new ControllerView(Image with { Cluster = cluster }, Settings) { Reports = Reports, Written = Written };
+    }
+
+    /// <summary>Decisions go through partitions topic by topic, and to parse the settings would cost more than the rest.</summary>
+    private TopicRules RulesOf(string topic)
+    {
+        if (_lastTopic is { } last && last.Name == topic) return last;
+        TopicOrGroupConfig config = TopicOrGroupConfig.OfTopic(topic, Layers);
+        bool hasOwnMinimum = Image.Configs.Value(ConfigResource.Topic(topic), "min.insync.replicas") is not null;
+        return _lastTopic = new(topic, config.Int("min.insync.replicas"), hasOwnMinimum, config.Boolean("unclean.leader.election.enable"));
+    }
+
+    private sealed record TopicRules(string Name, int MinInSyncReplicas, bool HasOwnMinimum, bool AllowsUncleanElection);
 }

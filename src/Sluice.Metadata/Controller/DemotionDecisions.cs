@@ -53,7 +53,7 @@ internal sealed class DemotionDecisions(Controller controller)
 
         // Every other change of a partition respects demotions. So all partitions need a look only after a change of settings.
         if (!ReferenceEquals(view.Image.Configs, _sweptConfigs))
-            LeaderAndIsrChanges.AddDemoted(view, behind: verdict.Outlier?.Peers ?? [], records);
+            LeaderAndIsrChanges.Demote(controller, view.Demoted, behind: verdict.Outlier?.Peers ?? [], records);
         if (records.Count == 0) _sweptConfigs = view.Image.Configs;
         return records;
     }

@@ -12,13 +12,21 @@ namespace Sluice.Metadata.Controller;
 /// </summary>
 internal static class DirectoryAssignments
 {
-    public static ControllerResult<AssignReplicasToDirsResponse> Decide(ControllerView view, AssignReplicasToDirsRequest request)
+    public static ControllerResult<AssignReplicasToDirsResponse> Decide(Controller controller, AssignReplicasToDirsRequest request)
     {
+        ControllerView view = controller.View;
         if (!MetadataVersions.HasDirectories(view.MetadataVersion)) return Refused(ErrorCode.UnsupportedVersion);
         if (view.Image.Cluster.Broker(request.BrokerId) is not { } broker || broker.Epoch != request.BrokerEpoch)
             return Refused(ErrorCode.StaleBrokerEpoch);
         var response = new AssignReplicasToDirsResponse { Directories = [] };
         List<MetadataRecord> records = [];
+        var changes = new Sweep(sweep => AssignAll(sweep, request, response));
+        int partitions = request.Directories.SelectMany(static directory => directory.Topics).Sum(static topic => topic.Partitions.Count);
+        return new(records, response, IsAtomic: false) { Awaits = controller.Sweeps.Begin(changes, partitions, records) };
+    }
+
+    private static IEnumerable<int> AssignAll(Sweep sweep, AssignReplicasToDirsRequest request, AssignReplicasToDirsResponse response)
+    {
         HashSet<(Uuid, int)> named = [];
         foreach (AssignReplicasToDirsRequestDirectory directory in request.Directories)
         {
@@ -29,20 +37,23 @@ internal static class DirectoryAssignments
                 foreach (AssignReplicasToDirsRequestPartition partition in topic.Partitions)
                 {
                     ErrorCode error = named.Add((topic.TopicId, partition.PartitionIndex))
-                        ? Assign(view, broker, directory.Id, topic.TopicId, partition.PartitionIndex, records)
+                        ? Assign(sweep.View, request, directory.Id, topic.TopicId, partition.PartitionIndex, sweep.Records)
                         : ErrorCode.InvalidRequest;
                     result.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = (short)error });
+                    yield return Sweep.DecisionCost;
                 }
                 assigned.Topics.Add(result);
             }
             response.Directories.Add(assigned);
         }
-        return new(records, response, IsAtomic: false);
     }
 
     private static ErrorCode Assign(
-        ControllerView view, BrokerImage broker, Uuid directory, Uuid topicId, int partitionId, List<MetadataRecord> records)
+        ControllerView view, AssignReplicasToDirsRequest request, Uuid directory, Uuid topicId, int partitionId,
+        List<MetadataRecord> records)
     {
+        if (view.Image.Cluster.Broker(request.BrokerId) is not { } broker || broker.Epoch != request.BrokerEpoch)
+            return ErrorCode.StaleBrokerEpoch;
         if (view.Image.Topics.Find(topicId) is not { } topic) return ErrorCode.UnknownTopicId;
         if (topic.Partition(partitionId) is not { } partition) return ErrorCode.UnknownTopicOrPartition;
         if (!partition.Replicas.Contains(broker.Id)) return ErrorCode.NotLeaderOrFollower;

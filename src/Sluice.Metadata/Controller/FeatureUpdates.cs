@@ -133,7 +133,7 @@ internal static class FeatureUpdates
         bool turnedOff = view.EligibleLeaderReplicas && records.Exists(static record =>
             record.Message is FeatureLevelRecord { Name: FeaturesImage.EligibleLeaderReplicasName, FeatureLevel: 0 });
         if (!turnedOff) return;
-        foreach (TopicImage topic in view.Image.Topics.ByName.Values)
+        foreach (TopicImage topic in view.Image.Topics.FindAll(PartitionTrait.HasEligible))
         {
             for (int i = 0; i < topic.Partitions.Length; i++)
             {

@@ -14,26 +14,36 @@ namespace Sluice.Metadata.Controller;
 internal static class IsrChanges
 {
     public static ControllerResult<AlterPartitionResponse> Decide(
-        ControllerView view, AlterPartitionRequest request, short version, HealthVerdict? health = null)
+        Controller controller, AlterPartitionRequest request, short version, HealthVerdict? health = null)
     {
         var response = new AlterPartitionResponse { Topics = [] };
         List<MetadataRecord> records = [];
-        HashSet<(Uuid, int)> named = [];
         if (request.Topics.Count == 0) return new([], response);
-        if (view.Image.Cluster.Broker(request.BrokerId) is not { } broker || broker.Epoch != request.BrokerEpoch)
+        if (controller.Image.Cluster.Broker(request.BrokerId) is not { } broker || broker.Epoch != request.BrokerEpoch)
             return new([], new AlterPartitionResponse { ErrorCode = (short)ErrorCode.StaleBrokerEpoch, Topics = [] });
+        var changes = new Sweep(sweep => AlterAll(sweep, request, version, health, response));
+        int partitions = request.Topics.Sum(static topic => topic.Partitions.Count);
+        return new(records, response, IsAtomic: false) { Awaits = controller.Sweeps.Begin(changes, partitions, records) };
+    }
+
+    /// <summary>If the sender registers again between two turns, its partitions have higher leader epochs, so the rest fails.</summary>
+    private static IEnumerable<int> AlterAll(
+        Sweep sweep, AlterPartitionRequest request, short version, HealthVerdict? health, AlterPartitionResponse response)
+    {
+        HashSet<(Uuid, int)> named = [];
         foreach (AlterPartitionRequestTopic topic in request.Topics)
         {
             var result = new AlterPartitionResponseTopic { TopicId = topic.TopicId, Partitions = [] };
             foreach (AlterPartitionRequestPartition partition in topic.Partitions)
             {
+                ControllerView view = sweep.View;
                 result.Partitions.Add(named.Add((topic.TopicId, partition.PartitionIndex))
-                    ? Alter(view, request.BrokerId, view.Image.Topics.Find(topic.TopicId), partition, version, health, records)
+                    ? Alter(view, request.BrokerId, view.Image.Topics.Find(topic.TopicId), partition, version, health, sweep.Records)
                     : new() { PartitionIndex = partition.PartitionIndex, ErrorCode = (short)ErrorCode.InvalidRequest, Isr = [] });
+                yield return Sweep.DecisionCost;
             }
             response.Topics.Add(result);
         }
-        return new(records, response, IsAtomic: false);
     }
 
     private static AlterPartitionResponsePartition Alter(

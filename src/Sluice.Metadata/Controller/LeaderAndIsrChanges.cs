@@ -3,96 +3,54 @@ using Sluice.Metadata.Records;
 
 namespace Sluice.Metadata.Controller;
 
-/// <summary>
-/// Changes the partitions when a broker comes, goes or loses directories: the broker leaves the ISR, and partitions without a leader get
-/// one. The records don't depend on one another, so they may be in several batches. They are in the order of the topic names, which is the
-/// same in every process.
-/// </summary>
+/// <summary>Changes the partitions when a broker comes or is demoted. For one that goes, there is <see cref="Departure"/>.</summary>
 internal static class LeaderAndIsrChanges
 {
-    /// <summary>
-    /// A broker has ended, or must not lead any more. If it has not stopped in order, it also is no eligible leader replica any more
-    /// (KIP-966).
-    /// </summary>
-    public static void AddBrokerLeft(ControllerView view, int brokerId, bool uncleanly, List<MetadataRecord> records) =>
-        AddLeaving(view, brokerId, uncleanly, partition => partition.Isr.Contains(brokerId) || partition.Leader == brokerId
-            || (uncleanly && partition.EligibleLeaderReplicas.Contains(brokerId)), records);
-
-    /// <summary>
-    /// Some directories of a broker went offline, with the replicas in them. <paramref name="after"/> is the broker with the directories
-    /// that are left.
-    /// </summary>
-    public static void AddDirectoriesLost(ControllerView view, BrokerImage after, List<MetadataRecord> records) =>
-        AddLeaving(view, after.Id, uncleanly: false, partition => (partition.Isr.Contains(after.Id) || partition.Leader == after.Id)
-            && !ControllerView.HasDirectory(partition, after), records);
-
-    /// <summary>A broker is being unfenced, so partitions without a leader may get one.</summary>
-    public static void AddBrokerUnfenced(ControllerView view, int brokerId, List<MetadataRecord> records)
+    /// <summary>Adds the record that unfences a broker, and elects leaders. Returns the sweep if that record must wait for one.</summary>
+    public static Sweep? Unfence(Controller controller, BrokerImage broker, MetadataRecord unfencing, List<MetadataRecord> records)
     {
-        BrokerImage? broker = view.Image.Cluster.Broker(brokerId);
-        foreach (TopicImage topic in view.Image.Topics.ByName.Values)
+        // Only this controller knows the broker's report. If it fails before the elections have ended, the next one must not find the
+        // broker both active and eligible where it has lost records.
+        bool mustWriteLosses = controller.Sweeps.IsClusterLarge
+            && controller.View.Reports.Of(broker.Id)?.LogEnds.Values.Any(static end => end.HasLostRecords) == true;
+        int partitions = controller.Image.Topics.PartitionCount;
+        if (mustWriteLosses) return controller.Sweeps.Begin(new Sweep(WriteLosses) { BrokerIds = [broker.Id] }, partitions, records);
+        records.Add(unfencing);
+        ElectLeaderless(controller, records);
+        return null;
+
+        IEnumerable<int> WriteLosses(Sweep sweep)
         {
-            ElectionKind? election = null;
-            for (int i = 0; i < topic.Partitions.Length; i++)
-            {
-                PartitionImage partition = topic.Partitions[i];
-                if (partition.HasLeader) continue;
-                var change = new PartitionChange(view, topic.Name, topic.Id, i, partition)
-                {
-                    IsAcceptable = replica => replica == brokerId
-                        ? broker is not null && ControllerView.HasDirectory(partition, broker)
-                        : view.IsOnline(partition, replica),
-                    Election = election ??= view.ElectionFor(topic.Name),
-                };
-                if (change.Build() is { } record) records.Add(record);
-            }
+            IEnumerable<TopicImage> topics = sweep.View.Image.Topics.FindAll(PartitionTrait.Leaderless);
+            foreach (int cost in sweep.Visit(topics, IsEligible, (topic, id) => Elect(sweep, topic, id))) yield return cost;
+            sweep.Add(unfencing);
+            ElectLeaderless(controller, records: null);
         }
+
+        bool IsEligible(PartitionImage partition) => !partition.HasLeader && partition.EligibleLeaderReplicas.Contains(broker.Id);
     }
+
+    /// <summary>Gives leaders to the partitions that have none, and can have one.</summary>
+    public static void ElectLeaderless(Controller controller, List<MetadataRecord>? records) =>
+        controller.Sweeps.Begin(SweepKind.Leaderless, PartitionTrait.Leaderless, static partition => !partition.HasLeader, Elect, records);
 
     /// <summary>Lets the demoted brokers give up the leaderships and the ISRs that can do without them.</summary>
-    public static void AddDemoted(ControllerView view, IReadOnlyList<int> behind, List<MetadataRecord> records)
+    public static void Demote(Controller controller, DemotedBrokers demoted, IReadOnlyList<int> behind, List<MetadataRecord> records)
     {
-        if (view.Demoted.IsEmpty) return;
-        foreach (TopicImage topic in view.Image.Topics.ByName.Values)
-        {
-            for (int i = 0; i < topic.Partitions.Length; i++)
-            {
-                PartitionImage partition = topic.Partitions[i];
-                if (!partition.HasLeader || !partition.Isr.Any(view.Demoted.Contains)) continue;
-                var change = new PartitionChange(view, topic.Name, topic.Id, i, partition) { Behind = behind };
-                if (change.Build() is { } record) records.Add(record);
-            }
-        }
+        TopicsImage topics = controller.Image.Topics;
+        int[] ids = [.. demoted.Sick.Union(demoted.Drained).Where(id => topics.RolesOf(id).InSync > 0)];
+        if (ids.Length > 0) controller.Sweeps.Begin(new Sweep(Steps) { Kind = SweepKind.Demotion }, topics.PartitionCount, records);
+
+        IEnumerable<int> Steps(Sweep sweep) => sweep.Visit(
+            sweep.View.Image.Topics.ByName.Values,
+            partition => partition.HasLeader && partition.Isr.AsSpan().ContainsAny(ids),
+            (topic, id) =>
+                sweep.Add(new PartitionChange(sweep.View, topic.Name, topic.Id, id, topic.Partitions[id]) { Behind = behind }.Build()));
     }
 
-    /// <summary>Returns true if the broker leads any partition.</summary>
-    public static bool LeadsAny(MetadataImage image, int brokerId)
+    private static void Elect(Sweep sweep, TopicImage topic, int id)
     {
-        foreach (TopicImage topic in image.Topics.ByName.Values)
-            foreach (PartitionImage partition in topic.Partitions)
-                if (partition.Leader == brokerId) return true;
-        return false;
-    }
-
-    private static void AddLeaving(
-        ControllerView view, int brokerId, bool uncleanly, Func<PartitionImage, bool> isAffected, List<MetadataRecord> records)
-    {
-        foreach (TopicImage topic in view.Image.Topics.ByName.Values)
-        {
-            ElectionKind? election = null;
-            for (int i = 0; i < topic.Partitions.Length; i++)
-            {
-                PartitionImage partition = topic.Partitions[i];
-                if (!isAffected(partition)) continue;
-                var change = new PartitionChange(view, topic.Name, topic.Id, i, partition)
-                {
-                    IsAcceptable = replica => replica != brokerId && view.IsOnline(partition, replica),
-                    Election = election ??= view.ElectionFor(topic.Name),
-                    UncleanlyStopped = uncleanly ? brokerId : null,
-                };
-                change.TargetIsr.Remove(brokerId);
-                if (change.Build() is { } record) records.Add(record);
-            }
-        }
+        ElectionKind election = sweep.View.ElectionFor(topic.Name);
+        sweep.Add(new PartitionChange(sweep.View, topic.Name, topic.Id, id, topic.Partitions[id]) { Election = election }.Build());
     }
 }

@@ -47,7 +47,7 @@ internal sealed class MoveQueue
     /// <summary>Takes over the reassignments of the last controller. The metadata has neither their authors nor their sizes.</summary>
     public void Inherit(TopicsImage topics)
     {
-        foreach (TopicImage topic in topics.ByName.Values)
+        foreach (TopicImage topic in topics.FindAll(PartitionTrait.Reassigning))
         {
             foreach ((int index, PartitionImage partition) in topic.Partitions.Index())
             {

@@ -41,16 +41,16 @@ internal sealed partial class PartitionChange
 
     private (int Leader, bool Unclean) ElectAny(bool evenUncleanly)
     {
-        if ((FindLeader(ShouldLead) ?? FindLeader(MayLead)) is { } leader) return (leader, false);
+        if ((FindLeader(evenDemoted: false) ?? FindLeader(evenDemoted: true)) is { } leader) return (leader, false);
         if (BestLog is { } best && TargetReplicas.Contains(best)) return (best, !TargetIsr.Contains(best));
         if (_view.Reports.CanCompare(_before)) return (PartitionImage.NoLeader, false);
         if (_elr && TargetIsr.Count == 0 && _elrTarget.Count == 0 && _before.LastKnownElr.Length == 1
-            && TargetReplicas.Contains(_before.LastKnownElr[0]) && IsAcceptable(_before.LastKnownElr[0]))
+            && TargetReplicas.Contains(_before.LastKnownElr[0]) && Accepts(_before.LastKnownElr[0]))
             return (_before.LastKnownElr[0], true);
         if (evenUncleanly)
         {
             foreach (int replica in TargetReplicas)
-                if (IsAcceptable(replica)) return (replica, true);
+                if (Accepts(replica)) return (replica, true);
         }
         return (PartitionImage.NoLeader, false);
     }
@@ -58,24 +58,28 @@ internal sealed partial class PartitionChange
     /// <summary>
     /// Returns the current leader if it qualifies, and else the first replica that does, if possible one that is not behind.
     /// </summary>
-    private int? FindLeader(Func<int, bool> qualifies)
+    private int? FindLeader(bool evenDemoted)
     {
-        if (_before.HasLeader && qualifies(_before.Leader)) return _before.Leader;
+        if (_before.HasLeader && Qualifies(_before.Leader)) return _before.Leader;
         int? firstBehind = null;
         foreach (int replica in TargetReplicas)
         {
-            if (!qualifies(replica)) continue;
+            if (!Qualifies(replica)) continue;
             if (!Behind.Contains(replica)) return replica;
             firstBehind ??= replica;
         }
         return firstBehind;
+
+        bool Qualifies(int replica) => evenDemoted ? MayLead(replica) : ShouldLead(replica);
     }
+
+    private bool Accepts(int replica) => replica != Leaving && (IsAcceptable?.Invoke(replica) ?? _view.IsOnline(_before, replica));
 
     private bool ShouldLead(int replica) => !Demoted.Contains(replica) && MayLead(replica);
 
     private bool MayLead(int replica) =>
         (TargetIsr.Contains(replica) || (TargetIsr.Count == 0 && _elrTarget.Contains(replica)))
-        && TargetReplicas.Contains(replica) && IsAcceptable(replica) && !HasLostRecords(replica) && !MayHaveCrashed(replica);
+        && TargetReplicas.Contains(replica) && Accepts(replica) && !HasLostRecords(replica) && !MayHaveCrashed(replica);
 
     private bool HasLostRecords(int replica) =>
         _view.Reports.Find(TopicId, PartitionId, _before, replica) is { HasLostRecords: true } && _view.Reports.CanCompare(_before);

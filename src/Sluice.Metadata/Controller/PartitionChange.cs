@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
@@ -21,6 +23,7 @@ internal sealed partial class PartitionChange
     private readonly bool _elr;
     private List<int> _elrTarget;
     private List<int> _lastKnownElr;
+    private Dictionary<int, Uuid>? _newDirectories;
 
     public PartitionChange(ControllerView view, string topic, Uuid topicId, int partitionId, PartitionImage before)
     {
@@ -39,7 +42,6 @@ internal sealed partial class PartitionChange
         TargetRemoving = [.. before.RemovingReplicas];
         TargetAdding = [.. before.AddingReplicas];
         TargetRecoveryState = before.LeaderRecoveryState;
-        IsAcceptable = broker => view.IsOnline(before, broker);
     }
 
     public Uuid TopicId { get; }
@@ -51,12 +53,16 @@ internal sealed partial class PartitionChange
     public LeaderRecoveryState TargetRecoveryState { get; set; }
 
     /// <summary>The new directories of replicas, by the ids of their brokers.</summary>
-    public Dictionary<int, Uuid> NewDirectories { get; } = [];
+    public Dictionary<int, Uuid> NewDirectories => _newDirectories ??= [];
 
     /// <summary>
     /// Returns true if a broker may lead. By default, it must be active, and the directory of its replica must be online.
     /// </summary>
-    public Func<int, bool> IsAcceptable { get; set; }
+    public Func<int, bool>? IsAcceptable { get; set; }
+
+    /// <summary>The broker that must not lead any more, whatever its registration says.</summary>
+    public int? Leaving { get; init; }
+
     public ElectionKind Election { get; set; } = ElectionKind.Online;
 
     /// <summary>The brokers that lead only if no other can, and are in the ISR only if it needs them.</summary>
@@ -89,13 +95,13 @@ internal sealed partial class PartitionChange
         RemoveDemoted();
         UpdateEligible();
         Elect(record);
-        if ((TargetIsr.Count > 0 || _elr) && !TargetIsr.SequenceEqual(_before.Isr)) record.Isr = TargetIsr;
+        if ((TargetIsr.Count > 0 || _elr) && !AreSame(TargetIsr, _before.Isr)) record.Isr = TargetIsr;
         BumpLeaderEpoch(record);
         SetAssignment(record);
         UpdateLastLeader(record);
         if (TargetRecoveryState != _before.LeaderRecoveryState) record.LeaderRecoveryState = (sbyte)TargetRecoveryState;
-        if (_elr && !_elrTarget.SequenceEqual(_before.EligibleLeaderReplicas)) record.EligibleLeaderReplicas = _elrTarget;
-        if (_elr && !_lastKnownElr.SequenceEqual(_before.LastKnownElr)) record.LastKnownElr = _lastKnownElr;
+        if (_elr && !AreSame(_elrTarget, _before.EligibleLeaderReplicas)) record.EligibleLeaderReplicas = _elrTarget;
+        if (_elr && !AreSame(_lastKnownElr, _before.LastKnownElr)) record.LastKnownElr = _lastKnownElr;
         return ChangesNothing(record) ? null : new MetadataRecord(record, _view.PartitionVersion);
     }
 
@@ -127,8 +133,8 @@ internal sealed partial class PartitionChange
         if (!_elr) return;
         if (TargetIsr.Count >= Math.Min(_minIsr, TargetReplicas.Count))
         {
-            _elrTarget = [];
-            _lastKnownElr = [];
+            _elrTarget.Clear();
+            _lastKnownElr.Clear();
             return;
         }
 
@@ -147,19 +153,19 @@ internal sealed partial class PartitionChange
     private void BumpLeaderEpoch(PartitionChangeRecord record)
     {
         if (record.Leader != Unchanged) return;
-        bool replicaLeft = _before.Replicas.Any(replica => !TargetReplicas.Contains(replica));
+        bool replicaLeft = LacksAny(TargetReplicas, _before.Replicas);
         bool shrunk = MetadataVersions.BumpsLeaderEpochOnShrink(_view.MetadataVersion) && record.Isr is not null
-            && _before.Isr.Any(replica => !TargetIsr.Contains(replica));
+            && LacksAny(TargetIsr, _before.Isr);
         if (replicaLeft || shrunk) record.Leader = _before.Leader;
     }
 
     private void SetAssignment(PartitionChangeRecord record)
     {
-        bool sameReplicas = TargetReplicas.SequenceEqual(_before.Replicas);
+        bool sameReplicas = AreSame(TargetReplicas, _before.Replicas);
         if (!sameReplicas && TargetReplicas.Count > 0) record.Replicas = TargetReplicas;
-        if (!TargetRemoving.SequenceEqual(_before.RemovingReplicas)) record.RemovingReplicas = TargetRemoving;
-        if (!TargetAdding.SequenceEqual(_before.AddingReplicas)) record.AddingReplicas = TargetAdding;
-        if (!MetadataVersions.HasDirectories(_view.MetadataVersion)) return;
+        if (!AreSame(TargetRemoving, _before.RemovingReplicas)) record.RemovingReplicas = TargetRemoving;
+        if (!AreSame(TargetAdding, _before.AddingReplicas)) record.AddingReplicas = TargetAdding;
+        if (!MetadataVersions.HasDirectories(_view.MetadataVersion) || (sameReplicas && _newDirectories is null)) return;
         List<Uuid> directories = TargetReplicas.ConvertAll(replica =>
             NewDirectories.TryGetValue(replica, out Uuid changed) ? changed
             : _before.DirectoryOf(replica) ?? _view.DefaultDirectory(replica));
@@ -176,11 +182,17 @@ internal sealed partial class PartitionChange
         if (!_elr) return;
         int leader = record.Leader == Unchanged ? _before.Leader : record.Leader;
         if (record.Isr is { Count: 0 }) _lastKnownElr = [_before.HasLeader ? _before.Leader : _before.Isr[^1]];
-        else if (leader != PartitionImage.NoLeader) _lastKnownElr = [];
-        _lastKnownElr.RemoveAll(replica => !TargetReplicas.Contains(replica));
+        else if (leader != PartitionImage.NoLeader) _lastKnownElr.Clear();
+        if (_lastKnownElr.Count > 0) _lastKnownElr.RemoveAll(replica => !TargetReplicas.Contains(replica));
         if (TargetIsr.Count == 0 && _elrTarget.Count == 0 && _lastKnownElr.Count == 0)
             _lastKnownElr = [.. _before.EligibleLeaderReplicas.Where(TargetReplicas.Contains).TakeLast(1)];
     }
+
+    private static bool AreSame(List<int> target, ImmutableArray<int> before) =>
+        CollectionsMarshal.AsSpan(target).SequenceEqual(before.AsSpan());
+
+    private static bool LacksAny(List<int> target, ImmutableArray<int> before) =>
+        before.AsSpan().ContainsAnyExcept(CollectionsMarshal.AsSpan(target));
 
     private static bool ChangesNothing(PartitionChangeRecord record) =>
         record.Leader == Unchanged && record.LeaderRecoveryState == -1 && record.Isr is null && record.Replicas is null

@@ -12,73 +12,92 @@ internal static class PreferredAndUncleanElections
     private const sbyte Preferred = 0;
     private const sbyte Unclean = 1;
 
-    public static ControllerResult<ElectLeadersResponse> Decide(ControllerView view, ElectLeadersRequest request, short version)
+    public static ControllerResult<ElectLeadersResponse> Decide(Controller controller, ElectLeadersRequest request, short version)
     {
         var response = new ElectLeadersResponse { ReplicaElectionResults = [] };
         List<MetadataRecord> records = [];
         sbyte kind = version == 0 ? Preferred : request.ElectionType;
         bool known = kind is Preferred or Unclean;
         if (!known && request.TopicPartitions is not { Count: 0 }) response.ErrorCode = (short)ErrorCode.InvalidRequest;
-        if (request.TopicPartitions is null)
+        if (!known && request.TopicPartitions is null) return new([], response, IsAtomic: false);
+        int partitions = request.TopicPartitions?.Sum(static topic => topic.Partitions.Count) ?? controller.Image.Topics.PartitionCount;
+        var elections = new Sweep(
+            sweep => request.TopicPartitions is { } named ? ElectNamed(sweep, named, kind, response) : ElectAll(sweep, kind, response));
+        return new(records, response, IsAtomic: false) { Awaits = controller.Sweeps.Begin(elections, partitions, records) };
+    }
+
+    /// <summary>Lets preferred replicas lead where they can.</summary>
+    public static List<MetadataRecord> ElectPreferred(Controller controller)
+    {
+        List<MetadataRecord> records = [];
+        controller.Sweeps.Begin(SweepKind.PreferredLeaders, PartitionTrait.NotPreferred, MayChange, ElectOne, records);
+        return records;
+
+        bool MayChange(PartitionImage partition) => IsNeeded(partition, Preferred) && !IsPreferredAway(controller.View, partition);
+
+        static void ElectOne(Sweep sweep, TopicImage topic, int id) => ElectUnasked(sweep, topic, id, ElectionKind.Preferred);
+    }
+
+    /// <summary>Elects leaders for the partitions that have none and may lose data.</summary>
+    public static List<MetadataRecord> ElectUnclean(Controller controller)
+    {
+        List<MetadataRecord> records = [];
+        controller.Sweeps.Begin(SweepKind.UncleanLeaders, PartitionTrait.Leaderless, static one => !one.HasLeader, ElectOne, records);
+        return records;
+
+        static void ElectOne(Sweep sweep, TopicImage topic, int id)
         {
-            foreach (TopicImage topic in known ? view.Image.Topics.ByName.Values : [])
-                AddAll(view, topic, kind, response, records);
-            return new(records, response, IsAtomic: false);
+            if (sweep.View.AllowsUncleanElection(topic.Name)) ElectUnasked(sweep, topic, id, ElectionKind.Unclean);
         }
+    }
+
+    private static void ElectUnasked(Sweep sweep, TopicImage topic, int id, ElectionKind kind) =>
+        sweep.Add(new PartitionChange(sweep.View, topic.Name, topic.Id, id, topic.Partitions[id]) { Election = kind }.Build());
+
+    private static bool IsNeeded(PartitionImage partition, sbyte kind) =>
+        kind == Preferred ? partition.Leader != partition.PreferredReplica : !partition.HasLeader;
+
+    /// <summary>A broker that is being fenced may still be in the ISR, but should not take the place of a leader that works.</summary>
+    private static bool IsPreferredAway(ControllerView view, PartitionImage partition) =>
+        partition.HasLeader && !view.Image.Cluster.IsActive(partition.PreferredReplica);
+
+    private static IEnumerable<int> ElectNamed(
+        Sweep sweep, List<ElectLeadersRequestTopicPartitions> named, sbyte kind, ElectLeadersResponse response)
+    {
+        bool known = kind is Preferred or Unclean;
         var texts = new ErrorTexts();
-        foreach (ElectLeadersRequestTopicPartitions topic in request.TopicPartitions)
+        foreach (ElectLeadersRequestTopicPartitions topic in named)
         {
             var result = new ElectLeadersResponseReplicaElectionResult { Topic = topic.Topic, PartitionResult = [] };
-            TopicImage? image = view.Image.Topics.Find(topic.Topic);
             ApiError refused = !known
                 ? new(ErrorCode.InvalidRequest, string.Create(CultureInfo.InvariantCulture, $"Unknown election type {kind}"))
                 : new(ErrorCode.UnknownTopicOrPartition, $"No such topic as {topic.Topic}");
             foreach (int partition in topic.Partitions)
             {
-                ApiError error = known && image is not null ? Elect(view, image, partition, kind, records) : refused;
+                TopicImage? image = sweep.View.Image.Topics.Find(topic.Topic);
+                ApiError error = known && image is not null ? Elect(sweep.View, image, partition, kind, sweep.Records) : refused;
                 result.PartitionResult.Add(
                     new() { PartitionId = partition, ErrorCode = (short)error.Code, ErrorMessage = texts.Of(error) });
+                yield return Sweep.DecisionCost;
             }
             response.ReplicaElectionResults.Add(result);
         }
-        return new(records, response, IsAtomic: false);
     }
 
-    /// <summary>Lets preferred replicas lead where they can, in at most <paramref name="limit"/> partitions.</summary>
-    public static List<MetadataRecord> ElectPreferred(ControllerView view, int limit) =>
-        ElectWhere(view, limit, ElectionKind.Preferred, (_, partition) => partition.Leader != partition.PreferredReplica);
-
-    /// <summary>Elects leaders for at most <paramref name="limit"/> partitions that have none and may lose data.</summary>
-    public static List<MetadataRecord> ElectUnclean(ControllerView view, int limit) =>
-        ElectWhere(view, limit, ElectionKind.Unclean, (topic, partition) => !partition.HasLeader && view.AllowsUncleanElection(topic.Name));
-
-    private static List<MetadataRecord> ElectWhere(
-        ControllerView view, int limit, ElectionKind kind, Func<TopicImage, PartitionImage, bool> needed)
+    private static IEnumerable<int> ElectAll(Sweep sweep, sbyte kind, ElectLeadersResponse response)
     {
-        List<MetadataRecord> records = [];
-        foreach (TopicImage topic in view.Image.Topics.ByName.Values)
+        foreach (TopicImage listed in sweep.View.Image.Topics.ByName.Values)
         {
-            for (int i = 0; i < topic.Partitions.Length && records.Count < limit; i++)
+            var result = new ElectLeadersResponseReplicaElectionResult { Topic = listed.Name, PartitionResult = [] };
+            response.ReplicaElectionResults.Add(result);
+            foreach (int cost in sweep.Visit([listed], partition => IsNeeded(partition, kind), ElectOne)) yield return cost;
+
+            void ElectOne(TopicImage topic, int id)
             {
-                if (!needed(topic, topic.Partitions[i])) continue;
-                var change = new PartitionChange(view, topic.Name, topic.Id, i, topic.Partitions[i]) { Election = kind };
-                if (change.Build() is { } record) records.Add(record);
+                ApiError error = Elect(sweep.View, topic, id, kind, sweep.Records);
+                result.PartitionResult.Add(new() { PartitionId = id, ErrorCode = (short)error.Code, ErrorMessage = error.Text });
             }
         }
-        return records;
-    }
-
-    private static void AddAll(
-        ControllerView view, TopicImage topic, sbyte kind, ElectLeadersResponse response, List<MetadataRecord> records)
-    {
-        var result = new ElectLeadersResponseReplicaElectionResult { Topic = topic.Name, PartitionResult = [] };
-        for (int i = 0; i < topic.Partitions.Length; i++)
-        {
-            ApiError error = Elect(view, topic, i, kind, records);
-            if (error.Code != ErrorCode.ElectionNotNeeded)
-                result.PartitionResult.Add(new() { PartitionId = i, ErrorCode = (short)error.Code, ErrorMessage = error.Text });
-        }
-        response.ReplicaElectionResults.Add(result);
     }
 
     private static ApiError Elect(ControllerView view, TopicImage topic, int id, sbyte kind, List<MetadataRecord> records)
@@ -88,8 +107,8 @@ internal static class PreferredAndUncleanElections
             return new(ErrorCode.UnknownTopicOrPartition,
                 string.Create(CultureInfo.InvariantCulture, $"No such partition as {topic.Name}-{id}"));
         }
-        bool needed = kind == Preferred ? partition.Leader != partition.PreferredReplica : !partition.HasLeader;
-        if (!needed) return new(ErrorCode.ElectionNotNeeded);
+        if (!IsNeeded(partition, kind)) return new(ErrorCode.ElectionNotNeeded);
+        if (kind == Preferred && IsPreferredAway(view, partition)) return new(ErrorCode.PreferredLeaderNotAvailable);
         var change = new PartitionChange(view, topic.Name, topic.Id, id, partition)
         {
             Election = kind == Preferred ? ElectionKind.Preferred : ElectionKind.Unclean,

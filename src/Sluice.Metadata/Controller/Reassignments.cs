@@ -17,36 +17,45 @@ internal static class Reassignments
     /// <summary>Each change is computed from the same image, so two of one partition would not fit together.</summary>
     private static readonly ApiError NamedTwice = new(ErrorCode.InvalidRequest, "The request names this partition more than once.");
 
+    /// <summary>Decides in one turn, for a caller that limits its requests itself.</summary>
     public static ControllerResult<AlterPartitionReassignmentsResponse> Alter(
         ControllerView view, AlterPartitionReassignmentsRequest request)
     {
-        var response = new AlterPartitionReassignmentsResponse
-        {
-            ErrorMessage = null,
-            AllowReplicationFactorChange = request.AllowReplicationFactorChange, Responses = [],
-        };
+        var response = new AlterPartitionReassignmentsResponse();
         List<MetadataRecord> records = [];
+        new Sweep(sweep => Alter(sweep, request, response, onAltered: null)).RunTurn(view, records, firstOffset: -1, int.MaxValue);
+        return new(records, response, IsAtomic: false);
+    }
+
+    /// <summary>Returns the steps that decide on a request, and fill the response.</summary>
+    public static IEnumerable<int> Alter(
+        Sweep sweep, AlterPartitionReassignmentsRequest request, AlterPartitionReassignmentsResponse response,
+        Action<TopicPartition>? onAltered)
+    {
+        response.ErrorMessage = null;
+        response.AllowReplicationFactorChange = request.AllowReplicationFactorChange;
         HashSet<(Uuid, int)> named = [];
         var texts = new ErrorTexts();
         foreach (AlterPartitionReassignmentsRequestTopic topic in request.Topics)
         {
             var result = new AlterPartitionReassignmentsResponseTopic { Name = topic.Name, Partitions = [] };
-            TopicImage? image = view.Image.Topics.Find(topic.Name);
             ApiError unknown = new(ErrorCode.UnknownTopicOrPartition, $"Unable to find a topic named {topic.Name}.");
             foreach (AlterPartitionReassignmentsRequestPartition partition in topic.Partitions)
             {
+                TopicImage? image = sweep.View.Image.Topics.Find(topic.Name);
                 ApiError error = image is null ? unknown
                     : !named.Add((image.Id, partition.PartitionIndex)) ? NamedTwice
-                    : Alter(view, image, partition, request.AllowReplicationFactorChange, records);
+                    : Alter(sweep.View, image, partition, request.AllowReplicationFactorChange, sweep.Records);
+                if (!error.IsFailure) onAltered?.Invoke(new TopicPartition(topic.Name, partition.PartitionIndex));
                 result.Partitions.Add(new()
                 {
                     PartitionIndex = partition.PartitionIndex, ErrorCode = (short)error.Code,
                     ErrorMessage = error.Code == ErrorCode.NoReassignmentInProgress ? null : texts.Of(error),
                 });
+                yield return Sweep.DecisionCost;
             }
             response.Responses.Add(result);
         }
-        return new(records, response, IsAtomic: false);
     }
 
     /// <summary>Lists the reassignments of some partitions, or of all. Unknown partitions are left out.</summary>
@@ -55,7 +64,7 @@ internal static class Reassignments
         var response = new ListPartitionReassignmentsResponse { Topics = [], ErrorMessage = null };
         if (request.Topics is null)
         {
-            foreach (TopicImage topic in view.Image.Topics.ByName.Values)
+            foreach (TopicImage topic in view.Image.Topics.FindAll(PartitionTrait.Reassigning))
                 Add(response, topic, Enumerable.Range(0, topic.Partitions.Length));
             return response;
         }

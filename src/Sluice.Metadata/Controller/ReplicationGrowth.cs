@@ -36,7 +36,7 @@ internal static class ReplicationGrowth
     {
         if (!view.Layers.Boolean(EnableSetting) || view.Layers.Boolean(DoneSetting)) return [];
         if (view.Image.Cluster.Brokers.Values.Count(broker => IsUsable(view, broker)) < FullFactor) return [];
-        if (view.Image.Topics.ByName.Values.Any(topic => WouldLoseSpareReplica(view, topic))) return [];
+        if (view.Image.Topics.FindAll(PartitionTrait.TwoReplicas).Any(topic => InheritsMinimum(view, topic))) return [];
 
         Dictionary<string, string?> changes = [];
         if (view.Layers.Long(ConfigRecords.MinInSyncReplicas) == 1) changes[ConfigRecords.MinInSyncReplicas] = "2";
@@ -49,16 +49,6 @@ internal static class ReplicationGrowth
     /// <summary>A new broker that nobody can reach is demoted, and would never be in sync.</summary>
     private static bool IsUsable(ControllerView view, BrokerImage broker) => broker.IsActive && !view.Demoted.Contains(broker.Id);
 
-    private static bool WouldLoseSpareReplica(ControllerView view, TopicImage topic)
-    {
-        if (view.Image.Configs.Value(ConfigResource.Topic(topic.Name), ConfigRecords.MinInSyncReplicas) is not null) return false;
-        for (int index = 0; index < topic.Partitions.Length; index++)
-        {
-            PartitionImage partition = topic.Partitions[index];
-            int beforeMove = partition.Replicas.Length - partition.AddingReplicas.Length;
-            int afterMove = partition.Replicas.Length - partition.RemovingReplicas.Length;
-            if (beforeMove == 2 || afterMove == 2) return true;
-        }
-        return false;
-    }
+    private static bool InheritsMinimum(ControllerView view, TopicImage topic) =>
+        view.Image.Configs.Value(ConfigResource.Topic(topic.Name), ConfigRecords.MinInSyncReplicas) is null;
 }

@@ -7,8 +7,6 @@ namespace Sluice.Metadata.Controller;
 /// <summary>What the controller decides about topics. Only the lane that owns the <see cref="Controller"/> may call it.</summary>
 public sealed class TopicDecisions
 {
-    private const int ElectionsAtOnce = 1000;
-
     private readonly Controller _controller;
 
     internal TopicDecisions(Controller controller) => _controller = controller;
@@ -32,19 +30,21 @@ public sealed class TopicDecisions
         PartitionCreation.Decide(_controller.View, request, random, quota);
 
     public ControllerResult<ElectLeadersResponse> ElectLeaders(ElectLeadersRequest request, short version) =>
-        PreferredAndUncleanElections.Decide(_controller.View, request, version);
+        PreferredAndUncleanElections.Decide(_controller, request, version);
 
     public ControllerResult<AlterPartitionResponse> AlterPartition(AlterPartitionRequest request, short version) =>
-        IsrChanges.Decide(_controller.View, request, version, _controller.Demotions.Verdict);
+        IsrChanges.Decide(_controller, request, version, _controller.Demotions.Verdict);
 
     public ControllerResult<AssignReplicasToDirsResponse> AssignDirectories(AssignReplicasToDirsRequest request) =>
-        DirectoryAssignments.Decide(_controller.View, request);
+        DirectoryAssignments.Decide(_controller, request);
 
     public ControllerResult<AlterPartitionReassignmentsResponse> AlterReassignments(AlterPartitionReassignmentsRequest request)
     {
-        ControllerResult<AlterPartitionReassignmentsResponse> result = Reassignments.Alter(_controller.View, request);
-        _controller.Balance.OnReassigned(result.Response);
-        return result;
+        List<MetadataRecord> records = [];
+        var response = new AlterPartitionReassignmentsResponse();
+        var changes = new Sweep(sweep => Reassignments.Alter(sweep, request, response, _controller.Balance.OnReassigned));
+        int partitions = request.Topics.Sum(static topic => topic.Partitions.Count);
+        return new(records, response, IsAtomic: false) { Awaits = _controller.Sweeps.Begin(changes, partitions, records) };
     }
 
     public ListPartitionReassignmentsResponse ListReassignments(ListPartitionReassignmentsRequest request) =>
@@ -55,7 +55,7 @@ public sealed class TopicDecisions
     /// <c>leader.imbalance.check.interval.seconds</c>.
     /// </summary>
     public IReadOnlyList<MetadataRecord> ElectPreferredLeaders() => _controller.View.Layers.Boolean("auto.leader.rebalance.enable")
-        ? PreferredAndUncleanElections.ElectPreferred(_controller.View, ElectionsAtOnce)
+        ? PreferredAndUncleanElections.ElectPreferred(_controller)
         : [];
 
     /// <summary>
@@ -63,5 +63,5 @@ public sealed class TopicDecisions
     /// <c>unclean.leader.election.interval.ms</c>.
     /// </summary>
     public IReadOnlyList<MetadataRecord> ElectUncleanLeaders() =>
-        PreferredAndUncleanElections.ElectUnclean(_controller.View, ElectionsAtOnce);
+        PreferredAndUncleanElections.ElectUnclean(_controller);
 }

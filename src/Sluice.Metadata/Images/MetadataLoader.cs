@@ -59,6 +59,9 @@ public sealed class MetadataLoader
     /// <summary>Returns a loader that goes on from <see cref="Image"/> without changing this one.</summary>
     public MetadataLoader Fork() => new() { Image = Image };
 
+    /// <summary>Goes on from an image that was built elsewhere.</summary>
+    internal void Adopt(MetadataImage image) => (Image, _transaction) = (image, null);
+
     /// <summary>Replaces everything by a snapshot's records and returns the difference to the image before.</summary>
     public MetadataDelta LoadSnapshot(IEnumerable<MetadataRecord> records, Provenance contained)
     {

@@ -8,7 +8,7 @@ internal static class MetadataMemory
 {
     private const int BytesOfAcl = 1_000;
     private const int BytesOfTopic = 2_000;
-    private const int BytesOfPartition = 1_000; // mostly for its record while a snapshot is written
+    private const int BytesOfPartition = 1_000; // mostly for its record while a snapshot is read
     private const int BytesOfSetting = 400;
     private const int BytesOfCredential = 700;
     private const int BytesOfName = 64;

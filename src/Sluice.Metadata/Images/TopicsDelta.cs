@@ -68,8 +68,8 @@ public sealed class TopicsDelta
             return;
         }
         foreach (TopicDelta topic in _changed.Values) topic.ClearElr();
-        foreach (TopicImage topic in _before.ByName.Values)
-            if (!_changed.ContainsKey(topic.Id) && !_deleted.ContainsKey(topic.Id) && HasElr(topic)) Edit(topic.Id).ClearElr();
+        foreach (TopicImage topic in _before.FindAll(PartitionTrait.HasEligible))
+            if (!_changed.ContainsKey(topic.Id) && !_deleted.ContainsKey(topic.Id)) Edit(topic.Id).ClearElr();
     }
 
     internal TopicsImage Build() => _changed.Count == 0 && _deleted.Count == 0
@@ -85,10 +85,11 @@ public sealed class TopicsDelta
         foreach (TopicImage topic in after.ByName.Values)
         {
             TopicImage? old = delta._deleted.ContainsKey(topic.Id) ? null : before.Find(topic.Id);
-            if (old is not null && old.Equals(topic)) continue;
+            if (old is null) delta._changed.Add(topic.Id, new TopicDelta(topic));
+            if (old is null || old.Equals(topic)) continue;
             var changed = new TopicDelta(topic.Name, topic.Id, old) { Restoration = topic.Restoration };
             for (int i = 0; i < topic.Partitions.Length; i++)
-                if (old?.Partition(i) is not { } same || !same.Equals(topic.Partitions[i])) changed.Put(i, topic.Partitions[i]);
+                if (old.Partition(i) is not { } same || !same.Equals(topic.Partitions[i])) changed.Put(i, topic.Partitions[i]);
             delta._changed.Add(topic.Id, changed);
         }
         return delta;
@@ -97,13 +98,6 @@ public sealed class TopicsDelta
     /// <summary>A topic that was restored between two images counts as deleted and as created, as it does record by record.</summary>
     private static bool Continues(TopicImage before, TopicImage? after) =>
         after?.Name == before.Name && (after.Restoration is null || after.Restoration.Epoch == before.Restoration?.Epoch);
-
-    private static bool HasElr(TopicImage topic)
-    {
-        foreach (PartitionImage partition in topic.Partitions)
-            if (!partition.EligibleLeaderReplicas.IsEmpty || !partition.LastKnownElr.IsEmpty) return true;
-        return false;
-    }
 
     private TopicDelta Edit(Uuid id)
     {

@@ -19,17 +19,21 @@ public sealed record TopicsImage
     /// <summary>How many partitions all topics have.</summary>
     public int PartitionCount { get; private init; }
 
-    /// <summary>How many partitions with several replicas have no leader.</summary>
-    internal int LeaderlessCount { get; private init; }
-
     internal NameCollisions Collisions { get; private init; } = NameCollisions.Empty;
 
-    private ImmutableSortedDictionary<int, int> ReplicasByBroker { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
+    private PartitionIndex Index { get; init; } = PartitionIndex.Empty;
 
-    internal IEnumerable<int> BrokersWithReplicas => from broker in ReplicasByBroker where broker.Value > 0 select broker.Key;
+    internal IEnumerable<int> BrokersWithReplicas => from broker in Index.Brokers where broker.Value.Replicas > 0 select broker.Key;
 
     /// <summary>Returns how many replicas a broker has.</summary>
-    public int CountReplicas(int brokerId) => ReplicasByBroker.GetValueOrDefault(brokerId);
+    public int CountReplicas(int brokerId) => RolesOf(brokerId).Replicas;
+
+    internal BrokerRoles RolesOf(int brokerId) => Index.Brokers.GetValueOrDefault(brokerId);
+
+    internal bool HasAny(PartitionTrait trait) => !Index.TopicsWith(trait).IsEmpty;
+
+    /// <summary>Returns the topics that have such a partition, in the order of their names.</summary>
+    internal IEnumerable<TopicImage> FindAll(PartitionTrait trait) => Index.TopicsWith(trait).Keys.Select(name => ByName[name]);
 
     public TopicImage? Find(string name) => ByName.TryGetValue(name, out TopicImage? topic) ? topic : null;
 
@@ -44,14 +48,13 @@ public sealed record TopicsImage
     {
         ImmutableSortedDictionary<string, TopicImage>.Builder names = ByName.ToBuilder();
         ImmutableSortedDictionary<Uuid, TopicImage>.Builder ids = ById.ToBuilder();
-        ImmutableSortedDictionary<int, int>.Builder replicas = ReplicasByBroker.ToBuilder();
+        PartitionIndex.Builder index = Index.ToBuilder();
         int partitions = PartitionCount;
-        int leaderless = LeaderlessCount;
         NameCollisions collisions = Collisions;
         foreach (TopicImage topic in removed)
         {
             partitions -= topic.Partitions.Length;
-            Recount(topic, null, replicas, ref leaderless);
+            index.Replace(topic.Name, topic, null);
             collisions = collisions.Remove(topic.Name);
             names.Remove(topic.Name);
             ids.Remove(topic.Id);
@@ -59,7 +62,7 @@ public sealed record TopicsImage
         foreach (TopicImage topic in put)
         {
             partitions += topic.Partitions.Length - (ids.GetValueOrDefault(topic.Id)?.Partitions.Length ?? 0);
-            Recount(ids.GetValueOrDefault(topic.Id), topic, replicas, ref leaderless);
+            index.Replace(topic.Name, ids.GetValueOrDefault(topic.Id), topic);
             if (!names.ContainsKey(topic.Name)) collisions = collisions.Add(topic.Name);
             names[topic.Name] = topic;
             ids[topic.Id] = topic;
@@ -69,24 +72,8 @@ public sealed record TopicsImage
             ByName = names.ToImmutable(),
             ById = ids.ToImmutable(),
             PartitionCount = partitions,
-            LeaderlessCount = leaderless,
             Collisions = collisions,
-            ReplicasByBroker = replicas.ToImmutable(),
+            Index = index.Build(),
         };
-    }
-
-    private static void Recount(
-        TopicImage? before, TopicImage? after, ImmutableSortedDictionary<int, int>.Builder counts, ref int leaderless)
-    {
-        for (int i = 0; i < Math.Max(before?.Partitions.Length ?? 0, after?.Partitions.Length ?? 0); i++)
-        {
-            (PartitionImage? old, PartitionImage? current) = (before?.Partition(i), after?.Partition(i));
-            if (ReferenceEquals(old, current)) continue;
-            if (old is { HasLeader: false, Replicas.Length: > 1 }) leaderless--;
-            if (current is { HasLeader: false, Replicas.Length: > 1 }) leaderless++;
-            if (old?.Replicas == current?.Replicas) continue;
-            foreach (int broker in old?.Replicas ?? []) counts[broker]--;
-            foreach (int broker in current?.Replicas ?? []) counts[broker] = counts.GetValueOrDefault(broker) + 1;
-        }
     }
 }

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
@@ -15,21 +16,41 @@ public static class SnapshotFormat
 {
     private const int MaxBatchBytes = 8 * 1024 * 1024;
 
+    /// <summary>Larger arrays would go to the large object heap, which only a full collection frees.</summary>
+    private const int ImageBatchBytes = 64 * 1024;
+
     /// <summary>More than a record takes besides its value.</summary>
     private const int RecordOverheadBytes = 64;
 
     /// <summary>The file's bytes in parts, each one batch; written one after the other they are the file.</summary>
-    public static IEnumerable<byte[]> Write(SnapshotContent content, int epoch, long nowMs)
+    public static IEnumerable<byte[]> Write(SnapshotContent content, int epoch, long nowMs) =>
+        Write(content, content.Records, MaxBatchBytes, epoch, nowMs);
+
+    /// <summary>The same for an image.</summary>
+    internal static IEnumerable<byte[]> Write(MetadataImage image, QuorumSnapshot? quorum, int epoch, long nowMs) =>
+        Write(new SnapshotContent(image.Provenance.TimeMs, quorum, []), ImageWriter.Write(image), ImageBatchBytes, epoch, nowMs);
+
+    /// <summary>Reads the time of the last change from the beginning of a file. Returns null if that is damaged.</summary>
+    internal static long? ReadTimestampMs(ReadOnlySpan<byte> beginning)
+    {
+        if (!RecordBatchView.TryRead(beginning, out RecordBatchView batch) || !batch.ChecksumIsValid) return null;
+        var reading = new SnapshotReading();
+        reading.Add(batch);
+        return reading.TimestampMs;
+    }
+
+    private static IEnumerable<byte[]> Write(
+        SnapshotContent content, IEnumerable<MetadataRecord> records, int batchBytes, int epoch, long nowMs)
     {
         long offset = 0;
         yield return Header(content, epoch, nowMs, ref offset);
         var writer = new WireWriter();
         RecordBatchBuilder? batch = null;
-        foreach (MetadataRecord record in content.Records)
+        foreach (MetadataRecord record in records)
         {
             writer.Reset();
             MetadataRecordCodec.Write(writer, record);
-            if (batch is not null && batch.EstimatedSize + writer.Length + RecordOverheadBytes > MaxBatchBytes)
+            if (batch is not null && batch.EstimatedSize + writer.Length + RecordOverheadBytes > batchBytes)
             {
                 yield return Close(batch, ref offset);
                 batch = null;

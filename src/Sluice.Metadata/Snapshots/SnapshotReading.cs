@@ -16,6 +16,8 @@ internal sealed class SnapshotReading
     private long _nextOffset;
     private bool _finished;
 
+    public long? TimestampMs => _header?.LastContainedLogTimestamp;
+
     public void Add(in RecordBatchView batch)
     {
         if (_finished) throw new MetadataFaultException("it goes on after its footer");

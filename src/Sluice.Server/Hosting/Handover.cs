@@ -147,6 +147,7 @@ internal sealed class Handover(BrokerSettings settings, NodeParts parts, Action<
     /// <summary>A partition with a single replica can never get a successor, so waiting would only put its outage off.</summary>
     private string? FindPartitionWithoutSuccessor(MetadataImage image)
     {
+        if (image.Topics.RolesOf(settings.NodeId).LoneLeaders == 0) return null;
         foreach (TopicImage topic in image.Topics.ByName.Values)
         {
             for (int i = 0; i < topic.Partitions.Length; i++)

@@ -23,6 +23,7 @@ internal static class NodeMetadata
         driver = MetadataDriver.Open(new MetadataServices
         {
             Scheduler = seams.Scheduler,
+            PartitionsPerTurn = seams.PartitionsPerTurn ?? StepLimits.Partitions,
             Transport = seams.Transport,
             Security = security.ToControllers,
             Settings = settings,

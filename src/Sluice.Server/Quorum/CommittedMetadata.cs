@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
@@ -15,6 +16,10 @@ namespace Sluice.Server.Quorum;
 /// </summary>
 internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed)
 {
+    /// <summary>Smaller batches are read back from the log, which costs little, and shows early if another program writes to it.</summary>
+    private const int MinAdoptedBytes = 8 << 10;
+
+    private readonly Queue<Prepared> _prepared = new();
     private readonly MetadataLoader _loader = new();
     private readonly List<IMetadataPublisher> _publishers = [];
     private readonly List<MetadataBatch> _batches = [];
@@ -26,6 +31,11 @@ internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed
     private readonly long _newsFrom = log.EndOffset > 0 ? log.EndOffset : long.MaxValue;
     private MetadataImage? _replaced;
     private bool _hasPublished;
+    private long _highWatermark;
+    private int _bytesInStep;
+
+    /// <summary>True if committed records wait for the next step.</summary>
+    public bool IsBehind => ReplayedOffset < _highWatermark;
 
     /// <summary>The newest published image; an empty one before the first. Can be read from any lane.</summary>
     public MetadataImage Image => Volatile.Read(ref _image);
@@ -50,12 +60,11 @@ internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed
     /// <summary>Adds a publisher. Must be called before the first image is published.</summary>
     public void Add(IMetadataPublisher publisher) => _publishers.Add(publisher);
 
-    /// <summary>Replaces everything by the content of a snapshot, and returns the difference.</summary>
-    public MetadataDelta Load(StoredSnapshot snapshot)
+    /// <summary>Begins with the content of a snapshot.</summary>
+    public void Load(StoredSnapshot snapshot)
     {
-        var contained = new Provenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Content.LastContainedTimestampMs);
+        _loader.Adopt(LoadedSnapshot.Of(snapshot, MetadataImage.Empty).Image);
         ReplayedOffset = snapshot.Id.Offset;
-        return _loader.LoadSnapshot(snapshot.Content.Records, contained);
     }
 
     /// <summary>Reads what the log says, committed or not, before a snapshot replaces it. It knows the replicas of the last run.</summary>
@@ -82,9 +91,12 @@ internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed
     }
 
     /// <summary>Continues with a snapshot of the leader, which has replaced the log.</summary>
-    public void Install(StoredSnapshot snapshot, Lane lane)
+    public void Install(LoadedSnapshot snapshot, Lane lane)
     {
-        MetadataDelta delta = Load(snapshot);
+        bool isDeltaCurrent = ReferenceEquals(snapshot.Delta.Before, _loader.Image);
+        MetadataDelta delta = isDeltaCurrent ? snapshot.Delta : MetadataDelta.Between(_loader.Image, snapshot.Image);
+        _loader.Adopt(snapshot.Image);
+        ReplayedOffset = snapshot.Id.Offset;
         if (_replaced is not null) removed.OnReplaced(_replaced, _loader.Image);
         _replaced = null;
         BytesSinceSnapshot = 0;
@@ -92,34 +104,57 @@ internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed
         else PublishFirst(lane);
     }
 
-    /// <summary>
-    /// Replays the log up to the high watermark. The first call publishes everything as one image, later calls publish one for each batch.
-    /// </summary>
-    public void ReplayTo(long highWatermark, Lane lane)
+    public void OnCommitted(long highWatermark) => _highWatermark = highWatermark;
+
+    public void OnStepEnded() => _bytesInStep = 0;
+
+    /// <summary>The controller on this node has appended a batch. Its image need not be built, and kept, a second time.</summary>
+    public void OnPrepared(MetadataBatch batch, MetadataDelta delta, MetadataImage image)
     {
-        while (ReplayedOffset < highWatermark)
+        if (batch.SizeBytes >= MinAdoptedBytes) _prepared.Enqueue(new Prepared(batch.BaseOffset, batch.SizeBytes, delta, image));
+    }
+
+    /// <summary>This node does not lead any more, so other records may get the offsets of those that are not committed.</summary>
+    public void ForgetPrepared() => _prepared.Clear();
+
+    /// <summary>
+    /// Replays the log towards the high watermark, as far as this step allows. Until that is first reached, everything becomes one image.
+    /// Later there is one for each batch.
+    /// </summary>
+    public void Replay(Lane lane)
+    {
+        while (IsBehind && _bytesInStep < StepLimits.LogBytes)
         {
+            long readTo = _prepared.TryPeek(out Prepared? next) ? Math.Min(next.BaseOffset, _highWatermark) : _highWatermark;
+            if (readTo == ReplayedOffset)
+            {
+                Adopt(_prepared.Dequeue(), lane);
+                continue;
+            }
+
             _batches.Clear();
-            if (log.Read(ReplayedOffset, highWatermark, _batches) == ReplayedOffset) throw log.Damaged();
+            if (log.Read(ReplayedOffset, readTo, _batches, StepLimits.LogBytes - _bytesInStep) == ReplayedOffset) throw log.Damaged();
             foreach (MetadataBatch batch in _batches) Replay(batch, lane);
+            _batches.Clear();
         }
 
-        if (!_hasPublished && ReplayedOffset > 0) PublishFirst(lane);
+        if (!_hasPublished && !IsBehind && ReplayedOffset > 0) PublishFirst(lane);
     }
 
     /// <summary>
-    /// Returns the state as a snapshot, or null if a transaction is unfinished or the newest snapshot has the same.
+    /// Returns the state as a snapshot, or null if a transaction is unfinished or the newest snapshot has the same. The membership is that
+    /// at the high watermark, so there is none either before that is reached.
     /// </summary>
-    public StoredSnapshot? CreateSnapshot(QuorumMembership membership, bool replacesNewest)
+    public ImageSnapshot? CreateSnapshot(QuorumMembership membership, bool replacesNewest)
     {
         MetadataImage image = _loader.Image;
-        if (_loader.InTransaction || ReplayedOffset == 0 || image.Provenance.Offset + 1 != ReplayedOffset) return null;
+        if (IsBehind || _loader.InTransaction || ReplayedOffset == 0 || image.Provenance.Offset + 1 != ReplayedOffset) return null;
         var id = new OffsetAndEpoch(ReplayedOffset, image.Provenance.Epoch);
         if (log.Snapshots.Latest == id && !replacesNewest) return null;
         QuorumSnapshot? quorum = membership.KRaftVersion > 0
             ? new QuorumSnapshot(membership.KRaftVersion, VoterRecords.ToRecord(membership.Voters))
             : null;
-        return new StoredSnapshot(id, new SnapshotContent(image.Provenance.TimeMs, quorum, [.. ImageWriter.Write(image)]));
+        return new ImageSnapshot(id, quorum, image);
     }
 
     /// <summary>
@@ -150,8 +185,17 @@ internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed
         }
     }
 
-    /// <summary>Resets <see cref="BytesSinceSnapshot"/> and <see cref="IsSnapshotInsideBatch"/>.</summary>
-    public void OnSnapshotWritten() => (BytesSinceSnapshot, IsSnapshotInsideBatch) = (0, false);
+    /// <summary>A snapshot was written that was created when <see cref="BytesSinceSnapshot"/> had this value.</summary>
+    public void OnSnapshotWritten(long containedBytes) =>
+        (BytesSinceSnapshot, IsSnapshotInsideBatch) = (Math.Max(0, BytesSinceSnapshot - containedBytes), false);
+
+    private void Adopt(Prepared batch, Lane lane)
+    {
+        Check.That(batch.Image.Provenance.Offset < _highWatermark);
+        _loader.Adopt(batch.Image);
+        ReplayedOffset = batch.Image.Provenance.Offset + 1;
+        OnApplied(batch.BaseOffset, batch.SizeBytes, batch.Delta, lane);
+    }
 
     private void Replay(MetadataBatch batch, Lane lane)
     {
@@ -159,8 +203,14 @@ internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed
         MetadataDelta? delta = _loader.Apply(batch.RecordsFrom(ReplayedOffset), end);
         IsSnapshotInsideBatch |= batch.BaseOffset < ReplayedOffset;
         ReplayedOffset = batch.EndOffset;
-        BytesSinceSnapshot += batch.SizeBytes;
-        if (delta is not null && batch.BaseOffset >= _newsFrom) removed.OnReplayed(delta.Topics);
+        _bytesInStep += batch.SizeBytes;
+        OnApplied(batch.BaseOffset, batch.SizeBytes, delta, lane);
+    }
+
+    private void OnApplied(long baseOffset, int sizeBytes, MetadataDelta? delta, Lane lane)
+    {
+        BytesSinceSnapshot += sizeBytes;
+        if (delta is not null && baseOffset >= _newsFrom) removed.OnReplayed(delta.Topics);
         if (_hasPublished && delta is not null) Publish(delta, lane);
     }
 
@@ -175,4 +225,6 @@ internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed
         Volatile.Write(ref _image, _loader.Image);
         foreach (IMetadataPublisher publisher in _publishers) publisher.Publish(_loader.Image, delta, lane);
     }
+
+    private sealed record Prepared(long BaseOffset, int SizeBytes, MetadataDelta Delta, MetadataImage Image);
 }

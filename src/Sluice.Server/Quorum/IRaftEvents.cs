@@ -9,12 +9,6 @@ internal interface IRaftEvents
     /// <summary>All records below <paramref name="highWatermark"/> are committed.</summary>
     void OnCommitted(long highWatermark);
 
-    /// <summary>A snapshot of the leader has replaced the log.</summary>
-    void OnSnapshotInstalled(StoredSnapshot snapshot);
-
-    /// <summary>A snapshot of the leader is about to replace the log, which can still be read.</summary>
-    void OnLogToBeReplaced();
-
     /// <summary>Another member has asked for the batch at an offset, and the log has it only damaged.</summary>
     void OnDamageFound(long offset);
 

@@ -32,6 +32,8 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     private readonly RemoteController _remote;
     private readonly QuorumWatch _watch;
     private readonly MetadataAdmission _admission;
+    private readonly SideLane _snapshotLane;
+    private int? _electedIn; // the epoch, until the log is applied and the controller can begin
     private Action? _stopped;
     private volatile bool _hasCaughtUp;
     private bool _hasEnded; // because it was stopped or because it failed
@@ -53,15 +55,18 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
             HasSeveralListeners = services.Settings.Listeners.ControllerNames.Count > 1,
             Counters = Counters,
         };
-        _snapshotSchedule = new SnapshotSchedule(services, log, _committed, node, TellRaft);
+        _snapshotLane = new SideLane(services.Scheduler, "snapshot");
+        _snapshotSchedule = new SnapshotSchedule(services, log, _committed, node, _snapshotLane, TellRaft);
         Lane = services.Scheduler.Create(new LaneSettings("metadata"), this, services.Transport, OnFault);
         _tasks = new ControllerTasks(this, _raft, services);
         var addresses = new QuorumAddresses(services.Settings, () => node.Membership.Voters);
-        if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses, Counters));
+        if (services.Transport is { } transport)
+            _raft.Connect(new RaftPeers(services, transport, Lane, addresses, Counters), _committed, _snapshotLane);
         _remote = new RemoteController(services, Lane, node, addresses, Decide);
         services.Audit?.Exchange = _remote.CreateAuditExchange(services.Audit);
         _watch = new QuorumWatch(services, _raft, addresses);
         _committed.Add(_admission = new MetadataAdmission(services));
+        Decisions = new DecisionQueue(this, _raft, services, _admission, _remote.Pass);
     }
 
     public Lane Lane { get; }
@@ -104,6 +109,12 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
 
     /// <summary>What the active controller does without a request. Only for the metadata lane.</summary>
     internal ControllerTasks Tasks => _tasks;
+
+    /// <inheritdoc cref="DecisionQueue"/>
+    internal DecisionQueue Decisions { get; }
+
+    /// <inheritdoc cref="CommittedMetadata.ReplayedOffset"/>
+    internal long ReplayedOffset => _committed.ReplayedOffset;
 
     /// <summary>Why this node may know no active controller. Only for the metadata lane.</summary>
     internal string MissingLeaderReasons => _repair.DescribeWait(Node) + _watch.Describe();
@@ -182,7 +193,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     /// <summary>Reads a piece of a snapshot for another member. Only for the metadata lane.</summary>
     public byte[]? ReadSnapshot(OffsetAndEpoch id, long position, int maxBytes, out long sizeBytes)
     {
-        if (position == 0) _snapshotSchedule.RewriteIfDamaged(id, _raft, Lane);
+        if (position == 0) _snapshotSchedule.RewriteIfDamaged(id, Lane);
         return _log.Snapshots.ReadPiece(id, position, maxBytes, out sizeBytes);
     }
 
@@ -193,7 +204,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     public void Stop(Action stopped) => Lane.Post(lane =>
     {
         _stopped = _services.Audit is { } audit ? () => audit.Writer.Stop(stopped) : stopped;
-        if (_hasEnded) _stopped();
+        if (_hasEnded) _snapshotLane.Close(_stopped);
         else _raft.Step(RaftInput.Stop, lane);
     });
 
@@ -204,12 +215,17 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     public bool EndOfStep(Lane lane)
     {
         if (_hasEnded) return false;
+        if (_committed.IsBehind) ApplyCommitted();
+        Decisions.GoOn(lane);
         bool hasMore = _raft.FlushAppended(lane);
+        hasMore |= _raft.Replies.GoOn();
+        _committed.OnStepEnded();
+
         // A new leader knows what was committed before only when a record of its own epoch is committed.
-        if (!_hasCaughtUp && Node.HasLeadersCommits && Image.Provenance.Epoch == Node.Epoch) _hasCaughtUp = true;
+        if (!_hasCaughtUp && Node.HasLeadersCommits && !_committed.IsBehind && Image.Provenance.Epoch == Node.Epoch) _hasCaughtUp = true;
         _repair.Watch(Node, _hasCaughtUp, lane.Now);
         if (_hasCaughtUp) _watch.CheckJoined();
-        return hasMore;
+        return hasMore || _committed.IsBehind || Decisions.CanGoOn;
     }
 
     /// <summary>Closes the files without a flush. Must be called after the lane has stopped.</summary>
@@ -222,26 +238,16 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     /// <inheritdoc/>
     void IRaftEvents.OnCommitted(long highWatermark)
     {
-        _committed.ReplayTo(highWatermark, Lane);
-        Active?.OnCommitted(highWatermark, Lane);
-        _watch.OnCommitted();
-        if (_snapshotSchedule.WriteIfDue(Node.CommittedMembership, Lane) is { } id) _raft.Step(RaftInput.SnapshotTaken(id), Lane);
-        if (_log.LostEnd > _log.StartOffset) Lane.Post(SaveLostRecords);
+        _committed.OnCommitted(highWatermark);
+        ApplyCommitted();
     }
-
-    /// <inheritdoc/>
-    void IRaftEvents.OnLogToBeReplaced() => _committed.OnLogToBeReplaced();
-
-    /// <inheritdoc/>
-    void IRaftEvents.OnSnapshotInstalled(StoredSnapshot snapshot) => _committed.Install(snapshot, Lane);
 
     /// <summary>The image has what was committed, so a snapshot can take the place of the log. Other records are only there.</summary>
     void IRaftEvents.OnDamageFound(long offset) => Lane.Post(lane =>
     {
         if (_hasEnded || offset < _log.StartOffset) return;
         if (offset >= _committed.ReplayedOffset) throw _log.Damaged();
-        if (_snapshotSchedule.Write(Node.CommittedMembership, lane) is { } id) _raft.Step(RaftInput.SnapshotTaken(id), lane);
-        _snapshotSchedule.DropLogIfContained(offset, lane);
+        _snapshotSchedule.ReplaceLog(offset, lane);
     });
 
     /// <inheritdoc/>
@@ -254,21 +260,19 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     /// <inheritdoc/>
     void IRaftEvents.OnBecameLeader(int epoch)
     {
-        Active = new ActiveController(
-            ActiveController.CreateController(_services, _committed.LatestImage), epoch, _raft, _writer, _services.Log);
-
-        // The raft node cannot append while it handles the input that made it leader. So the controller writes its first records next,
-        // before it decides any request that comes later.
-        Lane.Post(lane => Activate(epoch, lane));
+        _electedIn = epoch;
+        TakeOverIfReady();
     }
 
     /// <inheritdoc/>
     void IRaftEvents.OnResigned()
     {
+        _electedIn = null;
+        _committed.ForgetPrepared();
         if (Active is not { } active) return;
         Active = null;
         _tasks.End(Lane);
-        foreach (ControllerWork work in active.TakeWaiting()) _remote.Wait(work);
+        foreach (ControllerWork work in active.TakeWaiting().Concat(Decisions.TakeAll())) _remote.Wait(work);
     }
 
     /// <inheritdoc/>
@@ -276,6 +280,8 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     {
         if (_hasEnded) return;
         _hasEnded = true;
+        ((IRaftEvents)this).OnResigned();
+        _snapshotLane.Close();
         _snapshotSchedule.End(Lane);
         _watch.End(Lane);
         _raft.End(Lane);
@@ -290,7 +296,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
             // The log is recovered at every start anyway, and the rest of the node must still be stopped.
             _services.Log.MetadataLogNotClosed(failure);
         }
-        _stopped?.Invoke();
+        _snapshotLane.Close(_stopped);
     }
 
     /// <summary>
@@ -311,14 +317,15 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
             return false;
         }
 
-        if (!TryAppend(active, prepared)) return false;
+        if (!TryAppend(active, prepared, Lane)) return false;
         active.RespondWhenCommitted(work: null, prepared.Changes, Node.Log.EndOffset, _committed.ReplayedOffset, Lane);
         return true;
     }
 
-    private bool TryAppend(ActiveController active, PreparedDecision decision)
+    internal bool TryAppend(ActiveController active, PreparedDecision decision, Lane lane)
     {
-        if (!active.TryAppend(decision, Lane)) return false;
+        if (!active.TryAppend(decision, lane)) return false;
+        if (decision is { Batches: [var batch], Delta: { } delta }) _committed.OnPrepared(batch, delta, decision.Next.Written);
         UncleanElections += decision.CountUncleanElections();
         return true;
     }
@@ -329,53 +336,30 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         if (active.TryActivate(_services, _committed.InTransaction, lane)) _tasks.Begin(lane);
     }
 
-    private void Decide(ControllerWork work, Lane lane)
+    private void ApplyCommitted()
     {
-        if (_hasEnded || Active is not { IsReady: true } active)
-        {
-            _remote.Pass(work);
-            return;
-        }
-
-        _tasks.ExtendSessionsAfterPause(lane);
-        PreparedDecision prepared;
-        short? kraftVersion;
-        Action<bool>? audit;
-        var turn = new ControllerTurn(active.Controller, Node, _services, lane.Now, lane.NowMs);
-        try
-        {
-            (IReadOnlyList<MetadataRecord> records, bool isAtomic, kraftVersion) = work.DecideAndKeep(turn);
-
-            // A small request of a client can lead to large records. Requests of brokers have no limit.
-            prepared = active.Prepare(records, isAtomic, lane, work.IsFromClient ? _services.MaxRecordBytes : long.MaxValue);
-            audit = turn.PrepareAudit(records, prepared.Next.Image, kraftVersion);
-        }
-        catch (Exception e)
-        {
-            // Nothing has changed yet, so only this request fails.
-            _services.Log.RequestFailed(e);
-            work.Finish(ErrorCode.UnknownServerError, lane, _services.Log);
-            return;
-        }
-
-        if (turn.TryChangeVoters(_raft, () => work.Finish(ErrorCode.None, lane, _services.Log), lane)) return;
-
-        if (!_admission.Admits(active.Controller.Image, prepared.Next.Image))
-        {
-            work.Finish(ControllerWork.NoMemory, lane, _services.Log);
-            return;
-        }
-
-        if (!TryAppend(active, prepared))
-        {
-            work.Finish(ErrorCode.NotController, lane, _services.Log);
-            return;
-        }
-
-        work.Audit = audit;
-        if (kraftVersion is { } raised) _raft.Step(RaftInput.RaiseKRaftVersion(raised), lane);
-        active.RespondWhenCommitted(work, prepared.Changes, Node.Log.EndOffset, _committed.ReplayedOffset, lane);
+        _committed.Replay(Lane);
+        Active?.OnCommitted(_committed.ReplayedOffset, Lane);
+        if (_committed.IsBehind) return;
+        TakeOverIfReady();
+        _watch.OnCommitted();
+        _snapshotSchedule.WriteIfDue(Lane);
+        if (_log.LostEnd > _log.StartOffset) Lane.Post(SaveLostRecords);
     }
+
+    private void TakeOverIfReady()
+    {
+        if (_electedIn is not { } epoch || _committed.IsBehind) return;
+        _electedIn = null;
+        Active = new ActiveController(
+            ActiveController.CreateController(_services, _committed.LatestImage), epoch, _raft, _writer, _services.Log);
+
+        // The raft node cannot append while it handles the input that made it leader. So the controller writes its first records next,
+        // before it decides any request that comes later.
+        Lane.Post(lane => Activate(epoch, lane));
+    }
+
+    private void Decide(ControllerWork work, Lane lane) => Decisions.Submit(work, Counters.Now, lane);
 
     private void TellRaft(RaftInput input)
     {
@@ -392,13 +376,15 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         if (_hasEnded) return;
         _hasEnded = true;
         _snapshotSchedule.OnFault();
+        _snapshotLane.Close();
         _raft.End(lane); // its state may include changes that never reached the log
         _remote.Close();
         ActiveController? active = Active;
         Active = null;
 
         // Other controllers may still commit the records, so clients should ask again.
-        foreach (ControllerWork work in active?.TakeWaiting() ?? []) work.Finish(ErrorCode.NotController, lane, _services.Log);
+        foreach (ControllerWork work in active?.TakeWaiting().Concat(Decisions.TakeAll()) ?? [])
+            work.Finish(ErrorCode.NotController, lane, _services.Log);
         _services.OnFailed(failure);
     }
 
@@ -406,11 +392,6 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     {
         private readonly Instant _submitted = driver.Counters.Now;
 
-        public void Run(Lane lane)
-        {
-            Instant begun = driver.Counters.Now;
-            driver.Decide(work, lane);
-            if (driver.Active is not null) driver.Counters.OnDecided(_submitted, begun);
-        }
+        public void Run(Lane lane) => driver.Decisions.Submit(work, _submitted, lane);
     }
 }

@@ -182,13 +182,13 @@ internal sealed class MetadataLog : IDisposable
     }
 
     /// <summary>
-    /// Reads batches from <paramref name="from"/> up to but not including <paramref name="to"/>, about 1 MiB in each call. Returns the
+    /// Reads batches from <paramref name="from"/> up to but not including <paramref name="to"/>, a part of them in each call. Returns the
     /// offset to continue with.
     /// </summary>
-    public long Read(long from, long to, List<MetadataBatch> into)
+    public long Read(long from, long to, List<MetadataBatch> into, int maxBytes = ReadBytes)
     {
         if (from >= to) return from;
-        LogRead read = _log.Read(from, ReadBytes, wholeFirstBatch: true, to);
+        LogRead read = _log.Read(from, maxBytes, wholeFirstBatch: true, to);
         if (read.Error == ErrorCode.KafkaStorageError) throw Failed("read", _log.Directory.OfflineReason ?? read.Error.Message());
         if (read.Error != ErrorCode.None) throw Damaged();
         if (read.Region is not { } region) return from;
@@ -227,6 +227,10 @@ internal sealed class MetadataLog : IDisposable
         int sound = CountSoundBytes(bytes.AsSpan(0, file.ReadAt(region.Position, bytes)), from, checksEpochs: true);
         return sound == bytes.Length ? bytes : bytes[..sound];
     }
+
+    /// <summary>Returns the place of batches that were read a moment ago, as far as one file has them. Nothing is checked.</summary>
+    public FileRegion? FindRegion(long from, long to, int bytes) =>
+        _log.Read(from, bytes, wholeFirstBatch: true, to).Region is { } region ? region with { CachedBytes = region.Length } : null;
 
     /// <summary>
     /// Returns the start of the batch that contains an offset, or the offset itself if the log does not have it. Only a faulty peer, or a

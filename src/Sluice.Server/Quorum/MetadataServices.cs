@@ -46,6 +46,9 @@ internal sealed record MetadataServices
     /// <summary>The account for the requests of clients that wait for the controller.</summary>
     public MemoryAccount RequestMemory { get; init; } = MemoryAccount.Fixed();
 
+    /// <summary>With more partitions, sweeps take several turns, and snapshots are written on a lane of their own.</summary>
+    public int PartitionsPerTurn { get; init; } = StepLimits.Partitions;
+
     public required IRandomSource Random { get; init; }
 
     /// <summary>Keeps a wall clock that is ahead of the majority from expiring delegation tokens.</summary>

@@ -1,4 +1,5 @@
 using Sluice.Metadata.Records;
+using Sluice.Metadata.Snapshots;
 using Sluice.Replication.Raft;
 using Sluice.Storage.Disks;
 
@@ -8,6 +9,7 @@ namespace Sluice.Server.Quorum;
 internal sealed class MetadataSnapshots(IDisk disk, string directory)
 {
     private const long MaxOffset = 1L << 61;
+    private const int HeaderBytes = 64 << 10;
 
     private readonly List<Entry> _entries = []; // oldest first
     private readonly SnapshotMarks _marks = new(disk, directory);
@@ -56,12 +58,12 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
     /// <summary>Reads a snapshot. Returns null if there is no such file.</summary>
     public StoredSnapshot? Read(OffsetAndEpoch id) => SnapshotFile.Read(disk, $"{directory}/{SnapshotName.Of(id)}", id);
 
-    /// <summary>Returns true if this is one of the snapshots, and its file is gone or damaged.</summary>
+    /// <summary>Returns true if the file of a snapshot is gone or damaged. Can be called from any lane.</summary>
     public bool IsDamaged(OffsetAndEpoch id)
     {
         try
         {
-            return _entries.Exists(entry => entry.Id == id) && Read(id) is null;
+            return Read(id) is null;
         }
         catch (MetadataFaultException fault)
         {
@@ -69,9 +71,19 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Writes and flushes a snapshot that is newer than the others, or replaces the newest.</summary>
-    public void Write(StoredSnapshot snapshot, long nowMs) =>
-        Add(snapshot.Id, SnapshotFile.Write(disk, directory, snapshot, nowMs));
+    /// <summary>True if it takes too long for the metadata lane to read this snapshot.</summary>
+    public bool IsLarge(OffsetAndEpoch id) => _entries.Exists(entry => entry.Id == id && entry.SizeBytes > StepLimits.SnapshotBytes);
+
+    /// <summary>Writes and flushes the <c>.part</c> file of a snapshot, and returns its size. Can be called from any lane.</summary>
+    public long WritePart(OffsetAndEpoch id, IEnumerable<byte[]> batches) =>
+        SnapshotFile.WritePart(disk, $"{directory}/{SnapshotName.Of(id)}{SnapshotName.PartSuffix}", batches);
+
+    /// <summary>Makes a <c>.part</c> file the newest snapshot.</summary>
+    public void Publish(OffsetAndEpoch id, long sizeBytes)
+    {
+        SnapshotFile.Publish(disk, directory, $"{directory}/{SnapshotName.Of(id)}");
+        Add(id, sizeBytes);
+    }
 
     /// <summary>Adds a snapshot whose file is complete.</summary>
     public void Add(OffsetAndEpoch id, long sizeBytes)
@@ -128,7 +140,7 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
     {
         try
         {
-            return retentionMs >= 0 && Read(id) is { } stored && nowMs - stored.Content.LastContainedTimestampMs > retentionMs;
+            return retentionMs >= 0 && nowMs - ReadTimestampMs(id) > retentionMs;
         }
         catch (MetadataFaultException fault) when (fault.Damage is not null)
         {
@@ -136,6 +148,11 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
             return true;
         }
     }
+
+    /// <summary>This is asked every minute, so of a large snapshot only the header is read, unless that is damaged.</summary>
+    private long? ReadTimestampMs(OffsetAndEpoch id) =>
+        (IsLarge(id) ? SnapshotFormat.ReadTimestampMs(ReadPiece(id, position: 0, HeaderBytes, out _)) : null)
+        ?? Read(id)?.Content.LastContainedTimestampMs;
 
     private void DeleteOldest()
     {

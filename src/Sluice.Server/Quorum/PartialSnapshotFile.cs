@@ -33,14 +33,15 @@ internal sealed class PartialSnapshotFile
         Length += piece.Length;
     }
 
-    /// <summary>Flushes the file, gives it its name and returns the content.</summary>
-    public StoredSnapshot Complete()
+    /// <summary>Flushes the file and returns the content. Can be called from any lane.</summary>
+    public StoredSnapshot FlushAndRead()
     {
         using (IDiskFile file = _disk.Open(_path + SnapshotName.PartSuffix, DiskOpenMode.ReadWrite)) file.Flush();
-        StoredSnapshot snapshot = SnapshotFile.Read(_disk, _path + SnapshotName.PartSuffix, Id)!;
-        SnapshotFile.Publish(_disk, _directory, _path);
-        return snapshot;
+        return SnapshotFile.Read(_disk, _path + SnapshotName.PartSuffix, Id)!;
     }
+
+    /// <summary>Gives the file its name.</summary>
+    public void Publish() => SnapshotFile.Publish(_disk, _directory, _path);
 
     public void Delete() => _disk.DeleteFile(_path + SnapshotName.PartSuffix);
 }

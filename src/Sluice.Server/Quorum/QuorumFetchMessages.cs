@@ -21,7 +21,7 @@ internal static class QuorumFetchMessages
     {
         var unreachable = new RaftMessage.FetchReply(fetch.Epoch, RaftError.BrokerNotAvailable, QuorumState.NoLeader);
         return new PeerRequest<FetchResponse>(
-            ApiKey.Fetch, _ => Create(fetch, clusterId, Math.Min(maxBytes, MetadataBatchWriter.MaxBatchBytes)),
+            ApiKey.Fetch, _ => Create(fetch, clusterId, Math.Min(maxBytes, StepLimits.FetchBytes)),
             response => onReply(ReadSafely(response)
                 ?? (response is { ErrorCode: not 0 } ? unreachable with { Error = (RaftError)response.ErrorCode } : unreachable)));
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Replication.Raft;
 using Sluice.Server.Runtime;
@@ -13,6 +14,10 @@ namespace Sluice.Server.Quorum;
 /// </summary>
 internal sealed class RaftDriver
 {
+    /// <summary>Fewer bytes are quicker to copy than to send from their file.</summary>
+    private const int MinRegionBytes = 32 << 10;
+
+    private readonly CheckedBatches _checked = new();
     private readonly MetadataLog _log;
     private readonly MetadataRepair _repair;
     private readonly MetadataBatchWriter _writer;
@@ -45,6 +50,7 @@ internal sealed class RaftDriver
         _events = events;
         _logger = logger;
         Node = node;
+        Replies = new RaftReplies(node, Reply);
         _timer = new ActionTimer(lane => Step(RaftInput.TimerDue, lane));
     }
 
@@ -54,13 +60,16 @@ internal sealed class RaftDriver
     /// <summary>True if <c>controller.listener.names</c> has several names, also if not all of them are advertised.</summary>
     public bool HasSeveralListeners { get; init; }
 
+    /// <inheritdoc cref="RaftReplies"/>
+    public RaftReplies Replies { get; }
+
     public required QuorumCounters Counters { get; init; }
 
     /// <summary>Lets the raft node reach the other members of the quorum.</summary>
-    public void Connect(RaftPeers peers)
+    public void Connect(RaftPeers peers, CommittedMetadata committed, SideLane side)
     {
         _peers = peers;
-        _download = new SnapshotDownload(_log, _peers, _logger, Install);
+        _download = new SnapshotDownload(_log, committed, side, _peers, _logger, (input, lane) => Step(input, lane));
     }
 
     /// <inheritdoc cref="RaftPeers.Describe"/>
@@ -159,7 +168,7 @@ internal sealed class RaftDriver
                 _log.Truncate(effect.Offset, lane.NowMs);
                 break;
             case RaftEffectKind.Send when effect.Body is RaftMessage.Reply reply:
-                Reply(effect.Correlation, reply);
+                if (_callers.Remove(effect.Correlation, out RaftCaller? caller)) Replies.Add(caller, effect.NodeId, reply);
                 break;
             case RaftEffectKind.Send:
                 Send((RaftMessage)effect.Body!, effect.NodeId, effect.Correlation, lane);
@@ -217,9 +226,15 @@ internal sealed class RaftDriver
         ? fetched with { Diverging = end with { Offset = _log.FindBatchStart(end.Offset) } }
         : reply;
 
-    private void Reply(long caller, RaftMessage.Reply reply)
+    private int Reply(RaftCaller waiting, RaftMessage.Reply reply)
     {
-        if (!_callers.Remove(caller, out RaftCaller? waiting)) return;
+        _checked.ForgetOld(Node.Epoch, Counters.Now);
+        if (reply is RaftMessage.FetchReply bulk && waiting.RespondFromFile is { } respond && FindChecked(bulk, waiting) is { } region)
+        {
+            respond(bulk, region, FindLeader(reply.LeaderId, waiting.Listener));
+            return MinRegionBytes; // this lane does not touch the bytes
+        }
+
         byte[] records = reply is RaftMessage.FetchReply fetch ? _log.ReadBatches(fetch.ReadFrom, fetch.ReadTo, waiting.MaxBytes) : [];
         if (records.Length == 0 && reply is RaftMessage.FetchReply empty && empty.ReadFrom < empty.ReadTo)
         {
@@ -227,6 +242,16 @@ internal sealed class RaftDriver
             reply = empty with { Error = RaftError.RequestTimedOut }; // without an error, it would say that the log ends there
         }
         waiting.Respond(reply, records, FindLeader(reply.LeaderId, waiting.Listener));
+        _checked.Add(records);
+        return records.Length;
+    }
+
+    /// <summary>Only committed records, because others could be replaced in the file before they are sent.</summary>
+    private FileRegion? FindChecked(RaftMessage.FetchReply fetch, RaftCaller caller)
+    {
+        long to = Math.Min(fetch.ReadTo, Node.HighWatermark);
+        int bytes = _checked.CountBytes(fetch.ReadFrom, to, caller.MaxBytes);
+        return bytes < MinRegionBytes ? null : _log.FindRegion(fetch.ReadFrom, to, bytes);
     }
 
     private void OnDamage(long offset)
@@ -245,14 +270,5 @@ internal sealed class RaftDriver
         // controller.quorum.voters has only one address of each voter.
         IEnumerable<VoterEndpoint> known = id == Node.Settings.Local.Id ? leader.Endpoints.Concat(own) : leader.Endpoints;
         return leader with { Endpoints = [.. known.Where(one => one.Name == listener).Take(1)] };
-    }
-
-    private void Install(StoredSnapshot snapshot, long sizeBytes, Lane lane)
-    {
-        if (!Node.CanInstall(snapshot.Id)) return; // the next start finds the file, which does no harm
-        _events.OnLogToBeReplaced();
-        _log.Install(snapshot.Id, sizeBytes, lane.NowMs);
-        _events.OnSnapshotInstalled(snapshot);
-        Step(RaftInput.SnapshotInstalled(snapshot.Id, snapshot.Membership), lane);
     }
 }

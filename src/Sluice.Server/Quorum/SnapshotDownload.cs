@@ -1,5 +1,7 @@
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Replication.Raft;
 using Sluice.Storage.Disks;
@@ -10,7 +12,8 @@ namespace Sluice.Server.Quorum;
 /// Copies a snapshot from the leader, piece by piece, because the leader doesn't have the records any more that this node needs. If that
 /// fails, the raft node asks for a snapshot again after a while. Owned by the metadata lane.
 /// </summary>
-internal sealed class SnapshotDownload(MetadataLog log, RaftPeers peers, ILogger logger, Action<StoredSnapshot, long, Lane> onCopied)
+internal sealed class SnapshotDownload(
+    MetadataLog log, CommittedMetadata committed, SideLane side, RaftPeers peers, ILogger logger, Action<RaftInput, Lane> tellRaft)
 {
     private PartialSnapshotFile? _copy;
     private long _lengthBefore; // when this node was last told to copy the snapshot
@@ -18,6 +21,7 @@ internal sealed class SnapshotDownload(MetadataLog log, RaftPeers peers, ILogger
     /// <summary>Begins to copy, unless this snapshot is being copied and has become longer since the last call.</summary>
     public void Begin(OffsetAndEpoch id, int leader, RaftNode node, Lane lane)
     {
+        if (side.IsBusy) return; // with the last copy, or with a snapshot of this node, which must not come after a newer one
         if (_copy?.Id == id && _copy.Length > _lengthBefore)
         {
             _lengthBefore = _copy.Length;
@@ -44,25 +48,38 @@ internal sealed class SnapshotDownload(MetadataLog log, RaftPeers peers, ILogger
             }
             copy.Append(piece.Bytes);
             if (copy.Length < piece.SizeBytes) Continue(copy, leader, node, lane);
-            else Complete(copy, lane);
+            else if (side.IsBusy) Abandon(copy);
+            else Complete(copy, node, lane);
         });
     }
 
-    private void Complete(PartialSnapshotFile copy, Lane lane)
+    private void Complete(PartialSnapshotFile copy, RaftNode node, Lane lane)
     {
-        StoredSnapshot snapshot;
-        try
+        (MetadataImage replaced, int epoch) = (committed.LatestImage, node.Epoch);
+        side.Run(lane, () => LoadedSnapshot.Of(copy.FlushAndRead(), replaced), OnLoaded, OnFailed);
+
+        void OnLoaded(LoadedSnapshot snapshot)
         {
-            snapshot = copy.Complete();
+            if (node.Epoch == epoch && node.CanInstall(snapshot.Id)) Install(copy, snapshot, lane);
+            else Abandon(copy);
         }
-        catch (MetadataFaultException damaged)
+
+        void OnFailed(Exception failure)
         {
-            logger.FetchedRecordsUnreadable(damaged);
+            if (failure is DiskException or not (MetadataFaultException or IOException)) ExceptionDispatchInfo.Throw(failure);
+            logger.FetchedRecordsUnreadable(failure);
             Abandon(copy);
-            return;
         }
+    }
+
+    private void Install(PartialSnapshotFile copy, LoadedSnapshot snapshot, Lane lane)
+    {
         _copy = null;
-        onCopied(snapshot, copy.Length, lane);
+        copy.Publish();
+        committed.OnLogToBeReplaced();
+        log.Install(snapshot.Id, copy.Length, lane.NowMs);
+        committed.Install(snapshot, lane);
+        tellRaft(RaftInput.SnapshotInstalled(snapshot.Id, snapshot.Membership), lane);
     }
 
     private void Abandon(PartialSnapshotFile copy)

@@ -15,13 +15,20 @@ internal static class SnapshotFile
     public static long Write(IDisk disk, string directory, StoredSnapshot snapshot, long nowMs)
     {
         string path = $"{directory}/{SnapshotName.Of(snapshot.Id)}";
-        string part = path + SnapshotName.PartSuffix;
+        long sizeBytes = WritePart(disk, path + SnapshotName.PartSuffix, SnapshotFormat.Write(snapshot.Content, snapshot.Id.Epoch, nowMs));
+        Publish(disk, directory, path);
+        return sizeBytes;
+    }
+
+    /// <summary>Writes and flushes a <c>.part</c> file, and returns its size.</summary>
+    public static long WritePart(IDisk disk, string part, IEnumerable<byte[]> batches)
+    {
         disk.DeleteFile(part);
         long position = 0;
         try
         {
             using IDiskFile file = disk.Open(part, DiskOpenMode.CreateNew);
-            foreach (byte[] batch in SnapshotFormat.Write(snapshot.Content, snapshot.Id.Epoch, nowMs))
+            foreach (byte[] batch in batches)
             {
                 file.WriteAt(position, batch);
                 position += batch.Length;
@@ -35,7 +42,6 @@ internal static class SnapshotFile
             throw;
         }
 
-        Publish(disk, directory, path);
         return position;
     }
 

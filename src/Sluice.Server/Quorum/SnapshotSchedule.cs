@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Replication.Raft;
 using Sluice.Server.Runtime;
@@ -14,15 +15,18 @@ namespace Sluice.Server.Quorum;
 /// and the segments before them. Every node does this for itself. Owned by the metadata lane.
 /// </summary>
 internal sealed class SnapshotSchedule(
-    MetadataServices services, MetadataLog log, CommittedMetadata committed, RaftNode node, Action<RaftInput> tellRaft)
+    MetadataServices services, MetadataLog log, CommittedMetadata committed, RaftNode node, SideLane side, Action<RaftInput> tellRaft)
 {
     /// <summary>The time between two deletions, as in Kafka, and the pause after a snapshot could not be written.</summary>
     private const int DeletionIntervalMs = 60_000;
+
+    private const int LargeImageBytes = 4 << 20;
 
     private readonly Queue<(string Path, Instant Due)> _pending = new(); // all have the same delay
     private ActionTimer? _deletionTimer;
     private Instant _lastSnapshot;
     private Instant _retryAt;
+    private Instant _checkAt;
     private bool _hasFailed;
 
     private QuorumSettings Settings => services.Settings.Quorum;
@@ -56,9 +60,7 @@ internal sealed class SnapshotSchedule(
         try
         {
             log.RestoreFiles(log.StartOffset, lane.NowMs);
-            if (log.LostEnd <= log.StartOffset || Write(node.CommittedMembership, lane, replacesNewest: true) is not { } id) return;
-            tellRaft(RaftInput.SnapshotTaken(id));
-            DropLogIfContained(log.LostEnd - 1, lane);
+            if (log.LostEnd > log.StartOffset) Write(replacesNewest: true, _ => DropLogIfContained(log.LostEnd - 1, lane), lane);
         }
         catch (DiskException failure)
         {
@@ -66,51 +68,97 @@ internal sealed class SnapshotSchedule(
         }
     }
 
-    /// <summary>Writes a snapshot if it is time for one, and returns its id.</summary>
-    public OffsetAndEpoch? WriteIfDue(QuorumMembership membership, Lane lane)
+    /// <summary>Writes a snapshot if it is time for one.</summary>
+    public void WriteIfDue(Lane lane)
     {
         bool isLarge = committed.BytesSinceSnapshot >= Settings.MaxBytesBetweenSnapshots;
         bool isOld = Settings.MaxSnapshotIntervalMs > 0 && lane.Now.MsSince(_lastSnapshot) >= Settings.MaxSnapshotIntervalMs;
-        return isLarge || isOld || committed.IsSnapshotInsideBatch ? Write(membership, lane) : null;
+        if (isLarge || isOld || committed.IsSnapshotInsideBatch) Write(replacesNewest: false, onWritten: null, lane);
     }
 
-    /// <summary>Writes a snapshot if there is something new and that is possible now, and returns its id.</summary>
-    public OffsetAndEpoch? Write(QuorumMembership membership, Lane lane, bool replacesNewest = false)
+    /// <summary>Lets a snapshot take the place of the log, which is damaged at an offset.</summary>
+    public void ReplaceLog(long damagedOffset, Lane lane)
     {
-        if (lane.Now < _retryAt) return null;
-        StoredSnapshot? snapshot;
-        try
-        {
-            snapshot = committed.CreateSnapshot(membership, replacesNewest);
-            if (snapshot is null) return null;
-            log.Snapshots.Write(snapshot, lane.NowMs);
-        }
-        catch (Exception failure) when (failure is DiskException or OutOfMemoryException)
-        {
-            // The log still has every record, so the snapshot can wait until the disk and the memory have room again.
-            services.Log.SnapshotNotWritten(failure);
-            _retryAt = lane.Now.PlusMs(DeletionIntervalMs);
-            return null;
-        }
-
-        committed.OnSnapshotWritten();
-        _lastSnapshot = lane.Now;
-        return snapshot.Id;
+        if (!Write(replacesNewest: false, _ => DropLogIfContained(damagedOffset, lane), lane)) DropLogIfContained(damagedOffset, lane);
     }
 
     /// <summary>Replaces the newest snapshot if another node asks for it, and it is damaged. The image has all that it had.</summary>
-    public void RewriteIfDamaged(OffsetAndEpoch id, RaftDriver raft, Lane lane)
+    public void RewriteIfDamaged(OffsetAndEpoch id, Lane lane)
     {
-        if (log.Snapshots.Latest != id || lane.Now < _retryAt || !log.Snapshots.IsDamaged(id)) return;
-        string name = SnapshotName.Of(id);
-        services.Log.SnapshotDamaged(name);
-        if (Write(raft.Node.CommittedMembership, lane, replacesNewest: true) is not { } written) return;
-        services.Log.MetadataRepaired(log.Path, written.Offset);
-        raft.Step(RaftInput.SnapshotTaken(written), lane);
+        if (log.Snapshots.Latest != id || lane.Now < _retryAt || side.IsBusy) return;
+        if (!log.Snapshots.IsLarge(id))
+        {
+            OnChecked(log.Snapshots.IsDamaged(id));
+        }
+        else if (lane.Now >= _checkAt)
+        {
+            // All brokers of a zone may ask within seconds. Each checks what it gets, and asks again if that is damaged.
+            _checkAt = lane.Now.PlusMs(DeletionIntervalMs);
+            side.Run(lane, () => log.Snapshots.IsDamaged(id), OnChecked, failure => OnNotWritten(failure, lane));
+        }
+
+        void OnChecked(bool isDamaged)
+        {
+            if (!isDamaged || log.Snapshots.Latest != id) return;
+            string name = SnapshotName.Of(id);
+            services.Log.SnapshotDamaged(name);
+            Write(replacesNewest: true, written => services.Log.MetadataRepaired(log.Path, written.Offset), lane);
+        }
+    }
+
+    /// <summary>
+    /// Begins a snapshot if there is something new and that is possible now. A large one is written on the side lane, unless the node is
+    /// stopping.
+    /// </summary>
+    private bool Write(bool replacesNewest, Action<OffsetAndEpoch>? onWritten, Lane lane)
+    {
+        if (lane.Now < _retryAt || side.IsBusy) return false;
+        if (committed.CreateSnapshot(node.CommittedMembership, replacesNewest) is not { } snapshot) return false;
+        long containedBytes = committed.BytesSinceSnapshot;
+        IEnumerable<byte[]> batches = snapshot.Encode(lane.NowMs);
+        if (side.IsClosed || !IsLarge(snapshot.Image)) return TryPublish(() => log.Snapshots.WritePart(snapshot.Id, batches));
+        side.Run(
+            lane,
+            () => log.Snapshots.WritePart(snapshot.Id, batches.Select(ThrowIfStopped)),
+            sizeBytes => TryPublish(() => sizeBytes),
+            failure => OnNotWritten(failure, lane));
+        return true;
+
+        bool TryPublish(Func<long> completePart)
+        {
+            try
+            {
+                log.Snapshots.Publish(snapshot.Id, completePart());
+            }
+            catch (Exception failure) when (failure is DiskException or OutOfMemoryException)
+            {
+                OnNotWritten(failure, lane);
+                return false;
+            }
+
+            committed.OnSnapshotWritten(containedBytes);
+            _lastSnapshot = lane.Now;
+            tellRaft(RaftInput.SnapshotTaken(snapshot.Id));
+            onWritten?.Invoke(snapshot.Id);
+            return true;
+        }
+    }
+
+    /// <summary>ACLs, users and settings count too, by their memory.</summary>
+    private bool IsLarge(MetadataImage image) =>
+        image.Topics.PartitionCount > services.PartitionsPerTurn || image.HeldBytes(nodeId: -1) > LargeImageBytes;
+
+    private byte[] ThrowIfStopped(byte[] batch) => side.IsClosed ? throw new OperationCanceledException() : batch;
+
+    /// <summary>The log still has every record, so the snapshot can wait until the disk and the memory have room again.</summary>
+    private void OnNotWritten(Exception failure, Lane lane)
+    {
+        services.Log.SnapshotNotWritten(failure);
+        _retryAt = lane.Now.PlusMs(DeletionIntervalMs);
     }
 
     /// <summary>Lets the log begin behind the newest snapshot, if that contains the record at a damaged offset.</summary>
-    public void DropLogIfContained(long damagedOffset, Lane lane)
+    private void DropLogIfContained(long damagedOffset, Lane lane)
     {
         if (log.Snapshots.Latest is not { } latest || latest.Offset <= damagedOffset) return;
         log.Roll(lane.NowMs);

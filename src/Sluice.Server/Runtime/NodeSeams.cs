@@ -63,6 +63,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     /// <summary>False for stepped nodes that don't ask for it, because its lane and its requests change what a seed does.</summary>
     internal bool KeepsAuditLog { get; init; } = true;
 
+    /// <summary>Simulations set this, so that their few partitions take the controller several turns, as a large cluster's do.</summary>
+    internal int? PartitionsPerTurn { get; init; }
+
     /// <summary>The most processor loops that the node creates. By default that is the number of cores.</summary>
     public int LoopLimit { get; init; } = Environment.ProcessorCount;
 

@@ -11,10 +11,12 @@ internal sealed class ControllerHarness
 {
     public const string Cluster = "cluster";
 
-    public ControllerHarness(IReadOnlyDictionary<string, string>? settings = null, short metadataVersion = 30, bool elr = true)
+    public ControllerHarness(
+        IReadOnlyDictionary<string, string>? settings = null, short metadataVersion = 30, bool elr = true, int turn = int.MaxValue)
     {
         Controller = new Controller(
-            new ControllerSettings(1, Cluster, settings ?? new Dictionary<string, string>()), MetadataImage.Empty);
+            new ControllerSettings(1, Cluster, settings ?? new Dictionary<string, string>()) { PartitionsPerTurn = turn },
+            MetadataImage.Empty);
         var levels = new Dictionary<string, short> { [FeaturesImage.EligibleLeaderReplicasName] = elr ? (short)1 : (short)0 };
         Append(Controller.Activate(BootstrapMetadata.Records(metadataVersion, levels), openTransaction: false, Now));
     }
@@ -40,10 +42,16 @@ internal sealed class ControllerHarness
         Controller.Accept(Controller.Preview(records, new Provenance(NextOffset - 1, 1, 0)), records, Now);
     }
 
+    /// <summary>Gives the sweeps so many turns, or as many as they need.</summary>
+    public void RunSweeps(int turns = int.MaxValue)
+    {
+        for (; turns > 0 && !Controller.Sweeps.IsEmpty; turns--) Append(Controller.Sweeps.RunTurn(Controller.Sweeps.Rotate(), NextOffset));
+    }
+
     /// <summary>Another controller takes over, which knows only the metadata.</summary>
     public void FailOver()
     {
-        Controller = new Controller(Controller.View.Settings, Image);
+        Controller = new Controller(Controller.View.Settings, Controller.View.Written);
         Append(Controller.Activate([], openTransaction: false, Now));
     }
 

@@ -45,6 +45,7 @@ internal sealed class ClusterSimulation : IDisposable
         {
             HasWindowsRules = isWindows,
             ResumeIntervalBytes = SimulationOptions.ResumeIntervalOf(seed),
+            PartitionsPerTurn = SimulationOptions.PartitionsPerTurnOf(seed),
         };
         var cluster = new SteppedCluster(
             _plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, surroundings, _plan.RolesOf);

@@ -167,6 +167,9 @@ internal sealed record SimulationOptions
         return properties;
     }
 
+    /// <summary>In every other life, the controller needs several turns for a few partitions, as it does for a large cluster.</summary>
+    public static int? PartitionsPerTurnOf(ulong seed) => seed % 2 == 0 ? null : 1 + (int)(seed / 2 % 3);
+
     /// <summary>In two lives of three, logs get resume points as if their records were many times larger.</summary>
     public static int? ResumeIntervalOf(ulong seed) => (seed % 3) switch
     {

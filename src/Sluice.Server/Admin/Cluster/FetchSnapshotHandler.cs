@@ -21,6 +21,8 @@ internal sealed class FetchSnapshotHandler(MetadataDriver driver) : QuorumHandle
         return (new RaftMessage.FetchSnapshot(partition.CurrentLeaderEpoch, replica, id, partition.Position), request.ReplicaId);
     }
 
+    protected override int MaxBytes(FetchSnapshotRequest request) => Math.Clamp(request.MaxBytes, 1, StepLimits.ServedBytes);
+
     protected override FetchSnapshotResponse Create(FetchSnapshotRequest request, RaftMessage.Reply reply, byte[] records, Voter? leader)
     {
         FetchSnapshotRequestPartition asked = request.Topics[0].Partitions[0];
@@ -30,8 +32,7 @@ internal sealed class FetchSnapshotHandler(MetadataDriver driver) : QuorumHandle
         long sizeBytes = 0;
         if (error == RaftError.None)
         {
-            int maxBytes = Math.Clamp(request.MaxBytes, 1, MetadataBatchWriter.MaxBatchBytes);
-            piece = Driver.ReadSnapshot(id, asked.Position, maxBytes, out sizeBytes) ?? [];
+            piece = Driver.ReadSnapshot(id, asked.Position, MaxBytes(request), out sizeBytes) ?? [];
             if (piece.Length == 0) error = sizeBytes == 0 ? RaftError.SnapshotNotFound : RaftError.PositionOutOfRange;
         }
         return new FetchSnapshotResponse

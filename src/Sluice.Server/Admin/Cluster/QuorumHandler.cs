@@ -27,6 +27,9 @@ internal abstract class QuorumHandler<TRequest, TResponse>(MetadataDriver driver
     /// <summary>The most bytes of records in the response.</summary>
     protected virtual int MaxBytes(TRequest request) => 0;
 
+    /// <summary>Lets an API offer further ways to respond.</summary>
+    protected virtual RaftCaller Extend(RaftCaller caller, RequestContext context) => caller;
+
     protected abstract TResponse Create(TRequest request, RaftMessage.Reply reply, byte[] records, Voter? leader);
 
     /// <summary>The response if the whole request fails with this error.</summary>
@@ -52,6 +55,7 @@ internal abstract class QuorumHandler<TRequest, TResponse>(MetadataDriver driver
             MaxBytes(request),
             (reply, records, leader) => context.CloseIfFails(known => context.Respond(Create(request, reply, records, known)), leader),
             context.Listener.Name);
+        caller = Extend(caller, context);
         if (!driver.TryReceive(asked.Message, asked.From, caller)) context.Respond(Refuse(ErrorCode.BrokerNotAvailable));
     }
 }

@@ -44,6 +44,7 @@ internal sealed class ActiveController(
         {
             ComputeTokenHmac = services.Settings.TokenKey is { } key ? key.ComputeHmac : null,
             MaxTokenBytes = Math.Min(services.MaxRecordBytes, MaxTokenBytes),
+            PartitionsPerTurn = services.PartitionsPerTurn,
         };
         return new Controller(own, image);
     }
@@ -64,19 +65,23 @@ internal sealed class ActiveController(
     /// Encodes the records of a decision and applies them to a copy of the controller's state. Throws if they cannot be written or applied;
     /// nothing has changed then.
     /// </summary>
-    public PreparedDecision Prepare(IReadOnlyList<MetadataRecord> records, bool isAtomic, Lane lane, long maxBytes = long.MaxValue)
+    public PreparedDecision Prepare(
+        IReadOnlyList<MetadataRecord> records, bool isAtomic, Lane lane, long maxBytes = long.MaxValue, Sweep? sweep = null)
     {
-        if (records.Count == 0) return new PreparedDecision([], [], controller.View);
+        if (records.Count == 0) return new PreparedDecision([], [], controller.View)
+        {
+            Changes = sweep is null ? [] : Describe(controller.View),
+        };
         long baseOffset = quorum.Node.Log.EndOffset;
         IReadOnlyList<byte[]> encoded = writer.EncodeRecords(records, isAtomic, baseOffset, epoch, lane.NowMs, maxBytes);
         var batches = new List<MetadataBatch>(encoded.Count);
         foreach (byte[] batch in encoded) MetadataBatchReader.ReadAll(batch, batches);
         var last = new Provenance(baseOffset + records.Count - 1, epoch, lane.NowMs);
-        ControllerView next = controller.Preview(batches.SelectMany(batch => batch.Records), last);
-        return new PreparedDecision(encoded, batches, next)
-        {
-            Changes = log.IsEnabled(LogLevel.Information) ? MetadataChanges.Describe(records, controller.Image, next.Image) : [],
-        };
+        (ControllerView next, MetadataDelta delta) = controller.PreviewWithDelta(batches.SelectMany(batch => batch.Records), last);
+        return new PreparedDecision(encoded, batches, next) { Changes = Describe(next), Delta = delta };
+
+        List<string> Describe(ControllerView after) =>
+            log.IsEnabled(LogLevel.Information) ? MetadataChanges.Describe(records, controller.Image, after.Image, sweep) : [];
     }
 
     /// <summary>Appends a decision that was prepared just before. Returns false if this node does not lead the quorum any more.</summary>

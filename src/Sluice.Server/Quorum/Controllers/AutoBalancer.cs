@@ -1,6 +1,5 @@
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
-using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Quorum.Controllers;
 
@@ -10,7 +9,7 @@ namespace Sluice.Server.Quorum.Controllers;
 /// </summary>
 internal sealed class AutoBalancer(MetadataDriver driver, MetadataServices services)
 {
-    private bool _isPlanning;
+    private readonly SideLane _planner = new(services.Scheduler, "balance");
     private string? _logged;
 
     /// <summary>Called every second while this node is the active controller.</summary>
@@ -20,8 +19,9 @@ internal sealed class AutoBalancer(MetadataDriver driver, MetadataServices servi
         driver.TryAppend(ReplicationGrowth.Advance(driver.Active.Controller.View));
         driver.TryAppend(balance.Advance(lane.Now));
         Log(balance.Status);
-        if (_isPlanning || !balance.IsEnabled) return;
-        if (balance.BeginSurvey(FindSilentVoters(lane), lane.Now) is { } survey) Plan(balance, survey);
+        if (_planner.IsBusy || !balance.IsEnabled) return;
+        if (balance.BeginSurvey(FindSilentVoters(lane), lane.Now) is { } survey)
+            _planner.Run(lane, survey.Decide, verdict => balance.OnVerdict(survey, verdict), services.Log.NoBalancePlan);
         else Log(balance.Status);
     }
 
@@ -30,27 +30,6 @@ internal sealed class AutoBalancer(MetadataDriver driver, MetadataServices servi
         where voter.Key.Id != services.Settings.NodeId
         where lane.NowMs - voter.LastFetchTimestampMs > services.Settings.Cluster.SessionTimeoutMs
         select voter.Key.Id;
-
-    private void Plan(BalanceDecisions balance, BalanceSurvey survey)
-    {
-        Lane? planner = services.Scheduler.TryCreate("balance", (own, failure) => End(own, () => services.Log.NoBalancePlan(failure)));
-        _isPlanning = planner is not null;
-        planner?.Post(own =>
-        {
-            BalanceVerdict verdict = survey.Decide();
-            End(own, () => balance.OnVerdict(survey, verdict));
-        });
-    }
-
-    private void End(Lane planner, Action onMetadataLane)
-    {
-        driver.Lane.Post(_ =>
-        {
-            _isPlanning = false;
-            onMetadataLane();
-        });
-        services.Scheduler.Stop(planner);
-    }
 
     private void Log(string? status)
     {

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
@@ -18,18 +19,25 @@ internal static class ClusterChanges
         change is { Leader: >= 0, LeaderRecoveryState: (sbyte)LeaderRecoveryState.Recovering };
 
     /// <summary>Adds a sentence to <paramref name="lines"/> for each change that the records make from one image to the other.</summary>
-    public static void Describe(IReadOnlyList<MetadataRecord> records, MetadataImage before, MetadataImage after, List<string> lines)
+    public static void Describe(
+        IReadOnlyList<MetadataRecord> records, MetadataImage before, MetadataImage after, Sweep? sweep, List<string> lines)
     {
         if (before.Cluster.Brokers.Count < 2 && after.Cluster.Brokers.Count < 2) return;
         lines.AddRange(records.Select(DescribeBroker).OfType<string>());
         PartitionChangeRecord[] changes =
         [
             .. records.Select(static record => record.Message).OfType<PartitionChangeRecord>()
-                .Where(static change => change.Leader >= PartitionImage.NoLeader || change.Isr is not null || change.Replicas is not null)
-                .OrderByDescending(IsUncleanElection),
+                .Where(static change => change.Leader >= PartitionImage.NoLeader || change.Isr is not null || change.Replicas is not null),
         ];
-        lines.AddRange(changes.Take(MaxPartitionLines).Select(change => DescribePartition(change, after.Topics)).OfType<string>());
-        if (changes.Length > MaxPartitionLines) lines.Add($"{changes.Length - MaxPartitionLines} more partitions have changed.");
+
+        // The turns of a sweep share the limit, but none keeps silent about an unclean election.
+        int earlier = sweep?.ChangedPartitions ?? 0;
+        int room = Math.Max(MaxPartitionLines - earlier, changes.Any(IsUncleanElection) ? 1 : 0);
+        IEnumerable<PartitionChangeRecord> named = changes.OrderByDescending(IsUncleanElection).Take(room);
+        lines.AddRange(named.Select(change => DescribePartition(change, after.Topics)).OfType<string>());
+        int total = earlier + changes.Length;
+        sweep?.ChangedPartitions = total;
+        if (total > MaxPartitionLines && sweep?.IsDone != false) lines.Add($"{total - MaxPartitionLines} more partitions have changed.");
     }
 
     private static string? DescribeBroker(MetadataRecord record) => record.Message switch

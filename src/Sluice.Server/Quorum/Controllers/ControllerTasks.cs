@@ -91,7 +91,10 @@ internal sealed class ControllerTasks
 
     private void FenceEnded(int id)
     {
-        if (_driver.Active is { } active && _driver.TryAppend(active.Controller.Brokers.FenceEnded(id))) _log.BrokerEnded(id);
+        if (_driver.Active?.Controller is not { } controller) return;
+        bool wasAlive = controller.Image.Cluster.IsAlive(id);
+        _driver.TryAppend(controller.Brokers.FenceEnded(id));
+        if (wasAlive && !controller.Image.Cluster.IsAlive(id)) _log.BrokerEnded(id);
     }
 
     /// <summary>Writes a record that changes nothing, so that observers can see that they are up to date (KIP-835).</summary>
@@ -104,16 +107,17 @@ internal sealed class ControllerTasks
     private void FenceSilentBrokers(Lane lane)
     {
         ExtendSessionsAfterPause(lane);
-        while (_driver.Active is { } active && _driver.TryAppend(active.Controller.Brokers.FenceStale(lane.Now)))
-        {
-        }
+
+        // The heartbeats that have come since then still wait for their turn.
+        Instant heardUntil = _driver.Decisions.WaitingSince ?? lane.Now;
+        if (_driver.Active is { } active) _driver.TryAppend(active.Controller.Brokers.FenceStale(heardUntil));
     }
 
     private void ElectBestLogs(Lane lane)
     {
         if (_driver.Active is not { } active) return;
         _driver.TryAppend(active.Controller.Brokers.ElectBestLogs(lane.Now));
-        _waits.Look(active.Controller.Brokers.LeaderWaits);
+        _waits.Look(active.Controller.Brokers.LeaderWaitsByCause);
     }
 
     private void ReviewKeptTopics(Lane lane)

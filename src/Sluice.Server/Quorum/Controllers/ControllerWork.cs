@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
-using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
 using Sluice.Server.Network;
 
@@ -49,7 +48,7 @@ internal abstract class ControllerWork
     internal virtual PeerRequest? CreateRequest(Action<ErrorCode> onDone) => null;
 
     /// <summary>Decides, and keeps the response for <see cref="Respond"/>.</summary>
-    internal abstract (IReadOnlyList<MetadataRecord> Records, bool IsAtomic, short? KRaftVersion) DecideAndKeep(ControllerTurn turn);
+    internal abstract ControllerResult<object> DecideAndKeep(ControllerTurn turn);
 
     internal abstract void Respond(Lane lane);
 
@@ -81,11 +80,14 @@ internal abstract class ControllerWork<TResponse> : ControllerWork
     /// <summary>Called on the metadata lane after the records were committed and published.</summary>
     public abstract void OnResponse(TResponse response, Lane lane);
 
-    internal sealed override (IReadOnlyList<MetadataRecord> Records, bool IsAtomic, short? KRaftVersion) DecideAndKeep(ControllerTurn turn)
+    internal sealed override ControllerResult<object> DecideAndKeep(ControllerTurn turn)
     {
         ControllerResult<TResponse> result = Decide(turn);
         _response = result.Response;
-        return (result.Records, result.IsAtomic, result.KRaftVersion);
+        return new(result.Records, result.Response, result.IsAtomic)
+        {
+            KRaftVersion = result.KRaftVersion, Awaits = result.Awaits, IsPostponed = result.IsPostponed,
+        };
     }
 
     internal sealed override void Respond(Lane lane) => OnResponse(_response!, lane);

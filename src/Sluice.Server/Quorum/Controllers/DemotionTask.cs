@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 
@@ -28,7 +29,7 @@ internal sealed partial class DemotionTask(MetadataDriver driver, ILogger log) :
 
         DemotedBrokers before = active.Controller.View.Demoted;
         if (driver.TryAppend(active.Controller.Demotions.Decide(verdict, lane.Now))) Log(before, active.Controller.View.Demoted, verdict);
-        else ResignIfUnfit(active, lane.Now);
+        else if (!active.Controller.Sweeps.Has(SweepKind.Demotion)) ResignIfUnfit(active, lane.Now);
     }
 
     /// <summary>Runs in a tick without new records, so the controller's own demotion has had a tick to be committed.</summary>

@@ -11,18 +11,18 @@ internal sealed class LeaderWaitLog(ILogger log)
 {
     private Dictionary<(string Brokers, long LimitMs), bool> _isLogged = [];
 
-    public void Look(IReadOnlyList<LeaderWait> waits)
+    public void Look(IReadOnlyDictionary<(string Brokers, long LimitMs), List<LeaderWait>> waits)
     {
         if (waits.Count == 0 && _isLogged.Count == 0) return;
         Dictionary<(string, long), bool> next = [];
-        foreach (var same in waits.GroupBy(static wait => (Brokers: string.Join(',', wait.Brokers.Order()), wait.LimitMs)))
+        foreach (var same in waits)
         {
             bool hasLasted = next[same.Key] = _isLogged.TryGetValue(same.Key, out bool isLogged);
             if (!hasLasted || isLogged) continue;
-            LeaderWait first = same.First();
+            LeaderWait first = same.Value[0];
             string end = first.LimitMs == LeaderWait.NoLimit ? "The wait has no limit"
                 : $"After at most {(first.LimitMs + 999) / 1000} s, the best log that is there leads";
-            log.WaitingForLogs(same.Count(), first.Topic, first.Partition, same.Key.Brokers, end);
+            log.WaitingForLogs(same.Value.Count, first.Topic, first.Partition, same.Key.Brokers, end);
         }
         _isLogged = next;
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
@@ -17,12 +18,13 @@ internal static class MetadataChanges
     private const int MaxLines = 100;
 
     /// <summary>Returns a sentence for each change that the records make from one image to the other.</summary>
-    public static List<string> Describe(IReadOnlyList<MetadataRecord> records, MetadataImage before, MetadataImage after)
+    public static List<string> Describe(IReadOnlyList<MetadataRecord> records, MetadataImage before, MetadataImage after, Sweep? sweep)
     {
         List<string> lines = [];
         int leftOut = 0;
         foreach (MetadataRecord record in records)
         {
+            if (record.Message is PartitionChangeRecord) continue;
             string? line = Describe(record, before.Topics, after.Topics) ?? DescribeAcl(record, before.Security, after.Security)
                 ?? DescribePurge(record, before.KeptTopics);
             if (line is null) continue;
@@ -31,7 +33,7 @@ internal static class MetadataChanges
         }
 
         if (leftOut > 0) lines.Add($"The same request made {leftOut} more changes, which are not listed.");
-        ClusterChanges.Describe(records, before, after, lines);
+        ClusterChanges.Describe(records, before, after, sweep, lines);
         return lines;
     }
 

@@ -1,4 +1,5 @@
 using Sluice.Metadata.Controller;
+using Sluice.Metadata.Images;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Server.Quorum.Controllers;
@@ -14,6 +15,9 @@ internal sealed record PreparedDecision(IReadOnlyList<byte[]> Encoded, IReadOnly
 {
     /// <summary>The lines to log when the records are committed.</summary>
     public IReadOnlyList<string> Changes { get; init; } = [];
+
+    /// <summary>What the records change, or null if there are none.</summary>
+    public MetadataDelta? Delta { get; init; }
 
     public int CountUncleanElections() => Batches.Sum(static batch => batch.Records.Count(static record =>
         record.Message is PartitionChangeRecord change && ClusterChanges.IsUncleanElection(change)));

@@ -90,7 +90,7 @@ public sealed class AlterPartitionTests
         request.Topics[0].Partitions.AddRange([Proposal(request), new() { PartitionIndex = 7 }]);
         request.Topics.Add(new() { TopicId = new Uuid(9, 9), Partitions = [new()] });
 
-        ControllerResult<AlterPartitionResponse> result = IsrChanges.Decide(scene.View, request, 3);
+        ControllerResult<AlterPartitionResponse> result = IsrChanges.Decide(scene.Controller, request, 3);
 
         AlterPartitionResponsePartition[] partitions = [.. result.Response.Topics.SelectMany(static topic => topic.Partitions)];
         Assert.Equal(
@@ -111,7 +111,7 @@ public sealed class AlterPartitionTests
         request.BrokerEpoch--;
         if (!hasTopics) request.Topics = [];
 
-        ControllerResult<AlterPartitionResponse> result = IsrChanges.Decide(scene.View, request, 3);
+        ControllerResult<AlterPartitionResponse> result = IsrChanges.Decide(scene.Controller, request, 3);
 
         Assert.Equal((error, 0), ((ErrorCode)result.Response.ErrorCode, result.Records.Count));
     }
@@ -160,7 +160,7 @@ public sealed class AlterPartitionTests
     private static (ErrorCode Error, string After) Decide(
         ElectionScene scene, AlterPartitionRequest request, short version = 3, HealthVerdict? health = null)
     {
-        ControllerResult<AlterPartitionResponse> result = IsrChanges.Decide(scene.View, request, version, health);
+        ControllerResult<AlterPartitionResponse> result = IsrChanges.Decide(scene.Controller, request, version, health);
         return ((ErrorCode)result.Response.Topics[0].Partitions[0].ErrorCode, scene.Apply(result.Records));
     }
 }

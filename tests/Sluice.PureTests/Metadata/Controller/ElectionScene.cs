@@ -82,6 +82,17 @@ internal sealed class ElectionScene
         }
     }
 
+    /// <summary>A new controller that sees <see cref="View"/>.</summary>
+    public Controller Controller
+    {
+        get
+        {
+            var controller = new Controller(View.Settings, View.Image);
+            controller.Accept(View, [], default);
+            return controller;
+        }
+    }
+
     public static List<int> Brokers(string digits) => [.. digits.Select(static digit => digit - '0')];
 
     public static LogEnd ParseLog(string log) => log switch
@@ -109,10 +120,10 @@ internal sealed class ElectionScene
 
     public string Apply(PartitionChange change) => Apply(change.Build() is { } record ? [record] : []);
 
-    public string Apply(Action<ControllerView, List<MetadataRecord>> decide)
+    public string Apply(Action<Controller, List<MetadataRecord>> decide)
     {
         List<MetadataRecord> records = [];
-        decide(View, records);
+        decide(Controller, records);
         return Apply(records);
     }
 

@@ -143,7 +143,7 @@ public sealed class LogComparisonTests
         scene.Report(1).HasRegistered = true;
         var elections = new BestLogElections();
 
-        Assert.Equal(after, scene.Apply(elections.Decide(scene.View, At(0))));
+        Assert.Equal(after, scene.Apply(elections.Decide(scene.Controller, At(0), [])));
 
         Assert.Equal(waits, string.Concat(elections.Waits.Select(static wait =>
             $"{string.Concat(wait.Brokers)} for {(wait.LimitMs == LeaderWait.NoLimit ? "ever" : $"{wait.LimitMs}")}")));

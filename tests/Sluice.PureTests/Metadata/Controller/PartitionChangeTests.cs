@@ -1,5 +1,6 @@
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Xunit;
@@ -32,7 +33,7 @@ public sealed class PartitionChangeTests
     {
         var scene = new ElectionScene(before) { Fenced = fenced };
 
-        Assert.Equal(after, scene.Apply((view, records) => LeaderAndIsrChanges.AddBrokerLeft(view, broker, hasCrashed, records)));
+        Assert.Equal(after, scene.Apply(Leave(broker, hasCrashed)));
     }
 
     [Theory]
@@ -43,7 +44,7 @@ public sealed class PartitionChangeTests
     {
         var scene = new ElectionScene(before, elr: false) { AllowsUnclean = allowsUnclean, ComparesLogs = false };
 
-        Assert.Equal(after, scene.Apply(static (view, records) => LeaderAndIsrChanges.AddBrokerLeft(view, 1, false, records)));
+        Assert.Equal(after, scene.Apply(Leave(1)));
     }
 
     [Theory]
@@ -56,7 +57,7 @@ public sealed class PartitionChangeTests
         var scene = new ElectionScene(before) { Offline = offline };
         BrokerImage broker = scene.View.Image.Cluster.Broker(1)!;
 
-        Assert.Equal(after, scene.Apply((view, records) => LeaderAndIsrChanges.AddDirectoriesLost(view, broker, records)));
+        Assert.Equal(after, scene.Apply(Leave(1, spares: partition => ControllerView.HasDirectory(partition, broker))));
     }
 
     [Theory]
@@ -69,7 +70,10 @@ public sealed class PartitionChangeTests
     {
         var scene = new ElectionScene(before, minIsr) { Fenced = "23", Offline = offline };
 
-        Assert.Equal(after, scene.Apply(static (view, records) => LeaderAndIsrChanges.AddBrokerUnfenced(view, 3, records)));
+        BrokerImage broker = scene.View.Image.Cluster.Broker(3)!;
+        var unfencing = MetadataRecord.V0(new UnfenceBrokerRecord { Id = 3, Epoch = broker.Epoch });
+
+        Assert.Equal(after, scene.Apply((controller, records) => LeaderAndIsrChanges.Unfence(controller, broker, unfencing, records)));
     }
 
     [Theory]
@@ -157,7 +161,8 @@ public sealed class PartitionChangeTests
     {
         var scene = new ElectionScene(before) { Drained = drained, Offline = offline };
 
-        Assert.Equal(after, scene.Apply((view, records) => LeaderAndIsrChanges.AddDemoted(view, ElectionScene.Brokers(behind), records)));
+        Assert.Equal(after, scene.Apply((controller, records) =>
+            LeaderAndIsrChanges.Demote(controller, controller.View.Demoted, ElectionScene.Brokers(behind), records)));
     }
 
     [Theory]
@@ -229,7 +234,7 @@ public sealed class PartitionChangeTests
         var scene = new ElectionScene(before) { Fenced = "3", Logs = "5 9 ?" };
         var request = new ElectLeadersRequest { ElectionType = kind, TopicPartitions = [new() { Topic = "t", Partitions = [0] }] };
 
-        ControllerResult<ElectLeadersResponse> result = PreferredAndUncleanElections.Decide(scene.View, request, version);
+        ControllerResult<ElectLeadersResponse> result = PreferredAndUncleanElections.Decide(scene.Controller, request, version);
 
         Assert.Equal(($"t-0 {error}", after, false), (Errors(result.Response), scene.Apply(result.Records), result.IsAtomic));
         Assert.Equal(kind == 2, result.Response.ErrorCode != 0);
@@ -249,26 +254,25 @@ public sealed class PartitionChangeTests
         var request = new ElectLeadersRequest { ElectionType = kind, TopicPartitions = topic is null ? null : [] };
         if (topic is { Length: > 0 }) request.TopicPartitions!.Add(new() { Topic = topic, Partitions = [3] });
 
-        ControllerResult<ElectLeadersResponse> result = PreferredAndUncleanElections.Decide(scene.View, request, 2);
+        ControllerResult<ElectLeadersResponse> result = PreferredAndUncleanElections.Decide(scene.Controller, request, 2);
 
         Assert.Equal((errors, after, errorCode), (Errors(result.Response), scene.Apply(result.Records), result.Response.ErrorCode));
         Assert.False(result.IsAtomic);
     }
 
     [Theory]
-    [InlineData(ElectionKind.Preferred, false, 1, "unchanged | leader 1, ISR 12 | unchanged | unchanged")]
-    [InlineData(ElectionKind.Preferred, true, 9, "unchanged | leader 1, ISR 12 | leader 1, ISR 12 | unchanged")]
-    [InlineData(ElectionKind.Unclean, false, 9, "unchanged | unchanged | unchanged | unchanged")]
-    [InlineData(ElectionKind.Unclean, true, 9, "unchanged | unchanged | unchanged | leader 1, ISR 1, recovering")]
-    public void Periodic_elections_have_a_limit_and_lose_records_only_if_the_topic_allows_it(
-        ElectionKind kind, bool allowsUnclean, int limit, string after)
+    [InlineData(ElectionKind.Preferred, true, "unchanged | leader 1, ISR 12 | leader 1, ISR 12 | unchanged")]
+    [InlineData(ElectionKind.Unclean, false, "unchanged | unchanged | unchanged | unchanged")]
+    [InlineData(ElectionKind.Unclean, true, "unchanged | unchanged | unchanged | leader 1, ISR 1, recovering")]
+    public void Periodic_elections_reach_all_partitions_and_lose_records_only_if_the_topic_allows_it(
+        ElectionKind kind, bool allowsUnclean, string after)
     {
         const string Before = "leader 3, ISR 23, replicas 321 | leader 2, ISR 12 | leader 2, ISR 12 | ELR 3";
         var scene = new ElectionScene(Before) { Fenced = "3", ComparesLogs = false, AllowsUnclean = allowsUnclean };
 
         Assert.Equal(after, scene.Apply(kind == ElectionKind.Preferred
-            ? PreferredAndUncleanElections.ElectPreferred(scene.View, limit)
-            : PreferredAndUncleanElections.ElectUnclean(scene.View, limit)));
+            ? PreferredAndUncleanElections.ElectPreferred(scene.Controller)
+            : PreferredAndUncleanElections.ElectUnclean(scene.Controller)));
     }
 
     [Theory]
@@ -279,14 +283,18 @@ public sealed class PartitionChangeTests
     {
         var scene = new ElectionScene(before);
 
-        Assert.Equal(after, scene.Apply(PreferredAndUncleanElections.ElectPreferred(scene.View, limit: 1)));
+        Assert.Equal(after, scene.Apply(PreferredAndUncleanElections.ElectPreferred(scene.Controller)));
     }
 
     [Theory]
     [InlineData(2, true)]
     [InlineData(3, false)]
     public void A_broker_leads_if_any_partition_names_it(int broker, bool leads) =>
-        Assert.Equal(leads, LeaderAndIsrChanges.LeadsAny(new ElectionScene("leader 1, ISR 1 | leader 2, ISR 23").View.Image, broker));
+        Assert.Equal(leads, new ElectionScene("leader 1, ISR 1 | leader 2, ISR 23").View.Image.Topics.RolesOf(broker).Leaders > 0);
+
+    private static Action<Controller, List<MetadataRecord>> Leave(
+        int broker, bool hasCrashed = false, Func<PartitionImage, bool>? spares = null) => (controller, records) =>
+        new Departure([broker], Departure.AsFenced, static _ => { }) { IsUnclean = hasCrashed, Spares = spares }.Begin(controller, records);
 
     private static string Errors(ElectLeadersResponse response) => string.Join(", ",
         from topic in response.ReplicaElectionResults

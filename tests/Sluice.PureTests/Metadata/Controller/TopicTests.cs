@@ -343,7 +343,7 @@ public sealed class TopicTests
             Topics = [new() { Name = "orders", Partitions = [.. missing.Select(static id => Cancel(id))] }],
         };
 
-        var elected = PreferredAndUncleanElections.Decide(harness.Controller.View, election, 2)
+        var elected = PreferredAndUncleanElections.Decide(harness.Controller, election, 2)
             .Response.ReplicaElectionResults[0].PartitionResult;
         var assigned = Reassignments.Alter(harness.Controller.View, reassignment).Response.Responses[0].Partitions;
 

@@ -77,7 +77,8 @@ public sealed class RenamedSnapshotTests
         _disk.Faults = new FailingMarks(failure);
         PartialSnapshotFile fetched = new MetadataSnapshots(_disk, Folder).BeginCopy(_id with { Offset = _id.Offset + 100 });
         fetched.Append(AtomicFile.Read(_disk, PathOf(0)));
-        fetched.Complete();
+        fetched.FlushAndRead();
+        fetched.Publish();
 
         Open(_disk);
 

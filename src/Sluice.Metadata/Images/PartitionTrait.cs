@@ -1,0 +1,17 @@
+namespace Sluice.Metadata.Images;
+
+/// <summary>A state of partitions that is usually rare, and that <see cref="TopicsImage"/> finds without a look at all topics.</summary>
+internal enum PartitionTrait
+{
+    Leaderless,
+
+    /// <summary>The first replica does not lead.</summary>
+    NotPreferred,
+    Reassigning,
+
+    /// <summary>It has eligible leader replicas, or a last known leader.</summary>
+    HasEligible,
+
+    /// <summary>It has two replicas, before or after its reassignment.</summary>
+    TwoReplicas,
+}
