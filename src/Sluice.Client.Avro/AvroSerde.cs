@@ -23,6 +23,9 @@ public sealed class AvroSerde<T> : SchemaSerde<T>, IEmbeddableSerde<T>
     /// <summary>Embedded schemas come from records, so their number needs a limit.</summary>
     private const int MaxEmbeddedReaders = 256;
 
+    private const string NeedsSchema = "To write generic records, an AvroSerde needs their schema. Pass it to the constructor.";
+
+    private readonly bool _needsHeaders;
     private readonly Schema? _schema;
     private readonly GenericWriter<T>? _writer;
     private readonly ConcurrentDictionary<RegistrySchema, AvroReader<T>> _readers = new(ReferenceEqualityComparer.Instance);
@@ -39,6 +42,7 @@ public sealed class AvroSerde<T> : SchemaSerde<T>, IEmbeddableSerde<T>
     /// <param name="options">How the ID of the schema is found.</param>
     public AvroSerde(SchemaRegistryClient registry, Schema? schema = null, SchemaSerdeOptions? options = null) : base(registry, options)
     {
+        _needsHeaders = options?.IdInHeader == true;
         _schema = IsGeneric ? schema : AvroSchemas.FindPrimitive(typeof(T));
         if (IsGeneric || _schema is not null)
         {
@@ -58,8 +62,7 @@ public sealed class AvroSerde<T> : SchemaSerde<T>, IEmbeddableSerde<T>
 
     private static bool IsGeneric => typeof(T) == typeof(GenericRecord);
 
-    private Schema KnownSchema => _schema ?? throw new InvalidOperationException(
-        "To write generic records, an AvroSerde needs their schema. Pass it to the constructor.");
+    private Schema KnownSchema => _schema ?? throw new InvalidOperationException(NeedsSchema);
 
     protected override Task<RegistrySchema> GetSchemaAsync() =>
         Task.FromResult(new RegistrySchema(KnownSchema.ToString(), SchemaFormat.Avro));
@@ -79,6 +82,12 @@ public sealed class AvroSerde<T> : SchemaSerde<T>, IEmbeddableSerde<T>
         var prefix = new MemoryStream();
         new BinaryEncoder(prefix).WriteUnionIndex(branch);
         return prefix.ToArray();
+    }
+
+    string? IEmbeddableSerde<T>.FindProblem(bool hasHeaders)
+    {
+        if (_schema is null) return NeedsSchema;
+        return _needsHeaders && !hasHeaders ? "Stores keep no headers, so they need a serde without IdInHeader." : null;
     }
 
     string IEmbeddableSerde<T>.WriteEmbedded(T data, IBufferWriter<byte> writer)

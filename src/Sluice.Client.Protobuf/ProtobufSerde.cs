@@ -18,9 +18,10 @@ public sealed class ProtobufSerde<T> : SchemaSerde<T>, IEmbeddableSerde<T>
     private readonly MessageParser<T> _parser = new(() => new T());
     private readonly bool _usesSpans = new T() is IBufferMessage; // false for classes from a protoc before 3.13
     private readonly byte[] _indexes;
+    private readonly bool _needsHeaders;
 
     public ProtobufSerde(SchemaRegistryClient registry, SchemaSerdeOptions? options = null) : base(registry, options) =>
-        _indexes = MessageIndexes.Encode(_type);
+        (_indexes, _needsHeaders) = (MessageIndexes.Encode(_type), options?.IdInHeader == true);
 
     protected override string RecordName => _type.FullName;
 
@@ -33,6 +34,9 @@ public sealed class ProtobufSerde<T> : SchemaSerde<T>, IEmbeddableSerde<T>
     protected override Task<RegistrySchema> GetSchemaAsync() => ProtoFiles.DescribeAsync(_type.File, FindAsync);
 
     protected override bool Fits(RegistrySchema latest) => latest.Format == SchemaFormat.Protobuf;
+
+    string? IEmbeddableSerde<T>.FindProblem(bool hasHeaders) =>
+        _needsHeaders && !hasHeaders ? "Stores keep no headers, so they need a serde without IdInHeader." : null;
 
     string IEmbeddableSerde<T>.WriteEmbedded(T data, IBufferWriter<byte> writer)
     {

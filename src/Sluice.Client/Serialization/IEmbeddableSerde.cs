@@ -9,4 +9,8 @@ public interface IEmbeddableSerde<T>
     string WriteEmbedded(T data, IBufferWriter<byte> writer);
 
     T ReadEmbedded(ReadOnlySpan<byte> data, string schema);
+
+    /// <summary>Says why the serde can't write whole keys or values, which are not embedded, or returns null.</summary>
+    /// <param name="hasHeaders">False for a place that keeps no headers, such as a store.</param>
+    string? FindProblem(bool hasHeaders);
 }

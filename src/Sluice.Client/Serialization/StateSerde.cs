@@ -36,7 +36,7 @@ public sealed class StateSerde<T> : ISerde<T>
     public StateSerde<T> WithSeed(T seed) => new(_plain, _findSerde, _warn, seed);
 
     /// <summary>Says why values would not be read as they were written, and what to do. Returns null if no reason is known.</summary>
-    public string? FindProblem() => _parts.Value.Problem ?? _format.Value.Comparers.FindLost(_seed);
+    public string? FindProblem() => _parts.Value.Problem ?? FindCutSeed() ?? _format.Value.Comparers.FindLost(_seed);
 
     /// <summary>Says why <see cref="Plain"/> would refuse to write values, or returns null.</summary>
     public string? FindPlainProblem() => _parts.Value.PlainProblem;
@@ -58,6 +58,12 @@ public sealed class StateSerde<T> : ISerde<T>
         if (isNull) return _plain.Deserialize(data, isNull, context);
         Format format = _format.Value;
         return format.HasEmbedded ? JsonEmbedding.Read(format.Reader, data, context) : format.Reader.Deserialize(data, isNull, context);
+    }
+
+    private string? FindCutSeed()
+    {
+        if (_seed is null || !_plain.Contracts!.IsOpen(typeof(T)) || UnfitTypes.AddsNoState(_seed.GetType(), typeof(T))) return null;
+        return $"The seed is a {_seed.GetType()}, but would be read as its base class. Declare it as what it is, or add [JsonDerivedType].";
     }
 
     private Format CreateFormat()

@@ -117,7 +117,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
 
     /// <summary>Makes the start check that a store, which has been added, can hold its values.</summary>
     public void RequireStorable<T>(string store, ISerde<T> values) => Serdes.RequireStorable(
-        _steps.SelectMany(step => step.Stores).First(one => one.Name == store).ChangelogTopic(application), values);
+        _steps.SelectMany(step => step.Stores).First(one => one.Name == store).ChangelogTopic(application), values, hasHeaders: false);
 
     /// <summary>Makes the start refuse a step with a store if it is new, and the tables before it have rows already.</summary>
     /// <param name="rows">The step that brings these rows to it.</param>

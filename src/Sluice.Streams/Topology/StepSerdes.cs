@@ -33,9 +33,10 @@ internal sealed class StepSerdes(SerdeRegistry registry, Action<Type, string> wa
         return serde;
     }
 
-    public void RequireStorable<T>(string topic, ISerde<T> serde)
+    public void RequireStorable<T>(string topic, ISerde<T> serde, bool hasHeaders = true)
     {
         Note(serde);
+        if (serde is IEmbeddableSerde<T> withSchema) _checks.Add((topic, typeof(T), () => withSchema.FindProblem(hasHeaders)));
         object inner = (serde as IWrappingSerde)?.Inner ?? serde;
         if (_checkable.TryGetValue(inner, out var check)) _checks.Add((topic, check.Type, check.FindProblem));
     }
@@ -44,6 +45,7 @@ internal sealed class StepSerdes(SerdeRegistry registry, Action<Type, string> wa
     public ISerde<T> RequireWritable<T>(string topic, ISerde<T> serde)
     {
         if (serde is StateSerde<T> state) _checks.Add((topic, typeof(T), state.FindPlainProblem));
+        if (serde is IEmbeddableSerde<T> withSchema) _checks.Add((topic, typeof(T), () => withSchema.FindProblem(hasHeaders: true)));
         return ToPlain(serde);
     }
 
@@ -54,7 +56,7 @@ internal sealed class StepSerdes(SerdeRegistry registry, Action<Type, string> wa
         foreach ((string topic, Type type, Func<string?> findProblem) in _checks)
         {
             if (findProblem() is { } problem)
-                problems.TryAdd(topic, $"The topic {topic} can't hold a {type}. {problem} Or give the step a serde for the whole type.");
+                problems.TryAdd(topic, $"The topic {topic} can't hold a {type}. {problem} Or give the step another serde for it.");
         }
         return problems;
     }

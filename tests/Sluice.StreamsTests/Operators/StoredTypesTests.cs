@@ -44,6 +44,7 @@ public sealed class StoredTypesTests
         Assert.Matches("Use a SortedSet", FindProblem(() => new PriorityQueue<long, long>()));
         Assert.Matches("BigInteger would lose", FindProblem(() => new List<BigInteger>()));
         Assert.Matches("IComparable can't be created", FindProblem(() => (1, (IComparable)1)));
+        Assert.Matches("read as its base class", FindProblem<Score>(() => new Bonus(1, 2)));
         Assert.Null(FindProblem(() => new Optional(null)));
         Assert.Null(FindProblem(() => new List<HashSet<string>> { new(StringComparer.Ordinal) }));
     }
@@ -97,7 +98,9 @@ public sealed class StoredTypesTests
 
     private sealed record Ends(SortedSet<long> High, SortedSet<long> Low);
 
-    private sealed record Score(long Points);
+    private record Score(long Points);
+
+    private sealed record Bonus(long Points, long Extra) : Score(Points);
 
     private sealed record Optional(IComparable? Extra);
 

@@ -57,6 +57,15 @@ public sealed class EmbeddedRecordsTests
         Assert.Matches("Item2 loses its comparer", Assert.Single(_warnings));
     }
 
+    [Fact]
+    public void A_serde_says_beforehand_that_it_needs_headers_or_a_schema()
+    {
+        IEmbeddableSerde<AvroOrder> inHeader = new AvroSerde<AvroOrder>(_registry.Connect(), options: new() { IdInHeader = true });
+        Assert.Null(inHeader.FindProblem(hasHeaders: true));
+        Assert.Matches("IdInHeader", inHeader.FindProblem(hasHeaders: false));
+        Assert.Matches("needs their schema", ((IEmbeddableSerde<GenericRecord>)Get<GenericRecord>()).FindProblem(hasHeaders: true));
+    }
+
     private ISerde<T> Get<T>() => _serdes.GetForState<T>(SerdeRegistry.Default, _warnings.Add);
 
     private byte[] Write<T>(T value)
