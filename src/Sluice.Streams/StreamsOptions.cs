@@ -23,7 +23,7 @@ public sealed partial class StreamsOptions
     /// <summary>How many other instances keep a copy of each task's state, so that they can take over without a restore.</summary>
     public int Standbys { get; set; }
 
-    /// <summary>Where other instances can reach this one, such as its URL. Sluice only tells them, and never connects to it.</summary>
+    /// <summary>Where other instances can reach this one, such as its URL. Only <c>MapStore</c> connects to it.</summary>
     public string? Endpoint { get; set; }
 
     /// <summary>That of changelogs and repartition topics, or null for that of the most replicated input.</summary>
