@@ -1,6 +1,7 @@
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Images;
+using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
@@ -23,6 +24,8 @@ internal sealed class AllTopicsResponse(
 {
     private readonly MetadataFormat _format = new(context.Listener.Name, context.ApiVersion);
 
+    public bool IncludesOperations { get; init; }
+
     public void Run(BlockingPool.Worker worker) => context.CloseIfFails(TakeTurn, worker.Lane);
 
     private void TakeTurn(Lane lane)
@@ -40,9 +43,15 @@ internal sealed class AllTopicsResponse(
             return;
         }
 
-        using TopicListing visible = access.IsChecked ? all.Filter(access.Quietly.AllowsTopic) : all.Share();
+        using TopicListing visible = access.IsChecked || IncludesOperations ? all.Adapt(AdaptToClient) : all.Share();
         CountErrors(visible);
         Respond(describeCluster(visible.Cluster), visible);
+    }
+
+    private EncodedTopic? AdaptToClient(EncodedTopic topic)
+    {
+        if (!access.Quietly.AllowsTopic(topic.Name)) return null;
+        return IncludesOperations ? topic.WithOperations(access.OperationsOn(AclResourceType.Topic, topic.Name), _format) : topic;
     }
 
     private void CountErrors(TopicListing listing)
@@ -60,7 +69,7 @@ internal sealed class AllTopicsResponse(
     private void Respond(MetadataResponse response, TopicListing listing)
     {
         short version = _format.Version;
-        bool isFlexible = version >= 9;
+        bool isFlexible = _format.IsFlexible;
         ResponseFrame frame = context.BeginResponse();
         WireWriter writer = frame.Writer;
         if (version >= 3) writer.WriteInt32(context.ThrottleTimeMs);

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Protocol.Messages;
@@ -25,12 +26,23 @@ internal sealed class EncodedTopic
         Bytes = scratch.Written.ToArray();
     }
 
+    private EncodedTopic(EncodedTopic original) => (Name, Bytes, _errors) = (original.Name, [.. original.Bytes], original._errors);
+
     public string Name { get; }
 
     public byte[] Bytes { get; }
 
     /// <summary>The error codes of the topic and its partitions, for the metrics.</summary>
     public ErrorTally Errors => _errors;
+
+    /// <summary>Returns a copy with the authorized operations of one client. They are the last field before the empty tags.</summary>
+    public EncodedTopic WithOperations(int operations, MetadataFormat format)
+    {
+        var copy = new EncodedTopic(this);
+        int tagBytes = format.IsFlexible ? 1 : 0;
+        BinaryPrimitives.WriteInt32BigEndian(copy.Bytes.AsSpan(Bytes.Length - tagBytes - sizeof(int)), operations);
+        return copy;
+    }
 
     public void Hold(MemoryAccount memory)
     {

@@ -9,6 +9,8 @@ namespace Sluice.Server.Admin.Topics;
 /// <summary>All that the description of a topic in a Metadata response depends on, besides the metadata.</summary>
 internal readonly record struct MetadataFormat(string Listener, short Version)
 {
+    public bool IsFlexible => Version >= 9;
+
     public MetadataResponseTopic Describe(MetadataImage image, TopicImage topic)
     {
         var described = new MetadataResponseTopic

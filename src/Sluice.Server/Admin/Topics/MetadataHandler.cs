@@ -44,11 +44,13 @@ internal sealed class MetadataHandler(AutoTopicCreation creation, BlockingPool p
         Access access = view.AccessOf(context);
         bool asksForAll = AsksForAll(request, format.Version);
         long entries = asksForAll ? view.Image.Topics.PartitionCount : CountEntries(request.Topics!, view.Image.Topics);
-        bool canShareTopics = asksForAll && !request.IncludeTopicAuthorizedOperations;
-        if (canShareTopics && entries > ResponsesBySize.MaxEntriesOnLoop)
+        if (asksForAll && entries > ResponsesBySize.MaxEntriesOnLoop)
         {
             pool.ContinuePatiently(new AllTopicsResponse(
-                context, view.Image, access, pool, listings, cluster => DescribeCluster(format, view, cluster, access, request)));
+                context, view.Image, access, pool, listings, cluster => DescribeCluster(format, view, cluster, access, request))
+            {
+                IncludesOperations = request.IncludeTopicAuthorizedOperations,
+            });
             return;
         }
         context.RespondBySize(pool, entries, () => CreateResponse(format, view, access, request));

@@ -42,11 +42,11 @@ internal sealed class TopicListing : IFileLease
 
     int IFileSource.Descriptor => -1;
 
-    /// <summary>Returns a lease on a listing of the topics that a client may see.</summary>
-    public TopicListing Filter(Func<string, bool> isVisible)
+    /// <summary>Returns a lease on the listing of one client. <paramref name="adapt"/> returns null for a topic that is hidden.</summary>
+    public TopicListing Adapt(Func<EncodedTopic, EncodedTopic?> adapt)
     {
-        EncodedTopic[] visible = [.. _topics.Where(topic => isVisible(topic.Name))];
-        return visible.Length == _topics.Length ? Share() : new TopicListing(Cluster, visible, _memory);
+        EncodedTopic[] adapted = [.. _topics.Select(adapt).OfType<EncodedTopic>()];
+        return adapted.SequenceEqual(_topics) ? Share() : new TopicListing(Cluster, adapted, _memory);
     }
 
     public TopicListing Share()

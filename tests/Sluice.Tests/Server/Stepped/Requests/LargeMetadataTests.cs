@@ -26,16 +26,18 @@ public sealed class LargeMetadataTests
         metric.Key.Contains("used_bytes", StringComparison.Ordinal)
         && metric.Key.Contains("topic-listings", StringComparison.Ordinal)).Value;
 
-    [Fact]
-    public void All_topics_have_the_bytes_of_a_response_that_names_them_in_every_version()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void All_topics_have_the_bytes_of_a_response_that_names_them_in_every_version(bool withOperations)
     {
         ApiVersionsResponse served = _admin.Call<ApiVersionsResponse>(ApiKey.ApiVersions, 0, new ApiVersionsRequest());
         short highest = served.ApiKeys.Single(static api => api.ApiKey == (short)ApiKey.Metadata).MaxVersion;
         for (short version = 0; version <= highest; version++)
         {
-            byte[] named = ReceiveBody(version, [new() { Name = "a" }, new() { Name = "b" }, new() { Name = "c" }]);
+            byte[] named = ReceiveBody(version, withOperations, [new() { Name = "a" }, new() { Name = "b" }, new() { Name = "c" }]);
 
-            Assert.Equal(named, ReceiveBody(version, version == 0 ? [] : null));
+            Assert.Equal(named, ReceiveBody(version, withOperations, version == 0 ? [] : null));
         }
     }
 
@@ -73,6 +75,7 @@ public sealed class LargeMetadataTests
         SteppedClient[] clients = [.. Enumerable.Range(0, 300).Select(_ => _node.Connect().LogIn(SteppedLogins.NodeUser))];
         var request = new MetadataRequest { Topics = namesTopics ? [new() { Name = "a" }, new() { Name = "c" }] : null };
         long longestNs = 0;
+        _node.Scheduler.WorkTakesTime = true;
         _node.Scheduler.OnLongStep = (lane, ns) => longestNs = lane.Name == "processor-0" ? Math.Max(longestNs, ns) : longestNs;
 
         foreach (SteppedClient client in clients) client.Send(ApiKey.Metadata, Version, request);
@@ -105,9 +108,10 @@ public sealed class LargeMetadataTests
             .Select(static topic => $"{topic.Name}:{topic.Partitions.Count}"),
     ];
 
-    private byte[] ReceiveBody(short version, List<MetadataRequestTopic>? topics)
+    private byte[] ReceiveBody(short version, bool withOperations, List<MetadataRequestTopic>? topics)
     {
-        _admin.Send(ApiKey.Metadata, version, new MetadataRequest { Topics = topics });
+        var request = new MetadataRequest { Topics = topics, IncludeTopicAuthorizedOperations = withOperations && version >= 8 };
+        _admin.Send(ApiKey.Metadata, version, request);
         _admin.Settle();
         return _admin.TakeFrame()![sizeof(int)..];
     }
