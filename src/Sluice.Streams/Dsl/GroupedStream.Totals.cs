@@ -29,7 +29,11 @@ public sealed partial class GroupedStream<TKey, TValue>
         AddValues(name, Folds.List(serde ?? _flow.Graph.Serdes.Get<List<TValue>>()), nameof(ToList));
 
     private KTable<TKey, T> AddAverage<T>(string name, Func<TValue, T> selector)
-        where T : struct, INumber<T> => new(Folds.Divide(AddValues(name, Folds.Average(_flow.Graph, selector), nameof(Average))), name);
+        where T : struct, INumber<T>
+    {
+        KTable<TKey, Mean<T>> means = AddValues(name, Folds.Average(_flow.Graph, selector), nameof(Average));
+        return new(Folds.Divide(means), name) { AddExpiry = means.AddExpiry };
+    }
 
     private KTable<TKey, TSum> AddValues<TSum>(string name, Fold<TValue, TSum> fold, string label) =>
         TableSteps.Aggregate(_flow, name, fold, label);

@@ -29,5 +29,5 @@ public sealed partial class GroupedTable<TKey, TValue>
 
     private KTable<TKey, TResult> Add<TResult>(
         string name, Fold<TValue, TResult> fold, Func<TResult, TValue, TResult?> subtract, [CallerMemberName] string label = "") =>
-        TableSteps.Aggregate(_flow, name, Fold.OfChanges(fold, subtract), label);
+        TableSteps.Aggregate(_flow, name, Fold.OfChanges(fold, subtract), label).AsDerived();
 }

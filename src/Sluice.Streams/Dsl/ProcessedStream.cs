@@ -6,7 +6,7 @@ using Sluice.Streams.Topologies;
 namespace Sluice.Streams;
 
 /// <summary>The results of a step with state by key, which can still get a handler for its timers.</summary>
-public sealed class ProcessedStream<TKey, TState, TResult> : KStream<TKey, TResult>
+public sealed partial class ProcessedStream<TKey, TState, TResult> : KStream<TKey, TResult>
 {
     private readonly ProcessPlan<TKey, TState, TResult> _plan;
 

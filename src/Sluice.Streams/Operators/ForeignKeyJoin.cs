@@ -49,7 +49,7 @@ internal sealed class ForeignKeyJoin<TKey, TLeft, TForeignKey, TRight>(
             Resolve(task.OutletOf(left.Step), task.OutletOf(responses), outlet);
         });
         var flow = new Flow<TKey, Joined<TLeft, TRight>>(results, left.KeySerde, ValueSerde: null);
-        return TableSteps.Results(flow, name).Labeled(JoinSteps.LabelOf(kind));
+        return TableSteps.Results(flow, name).Labeled(JoinSteps.LabelOf(kind)).AsDerived();
     }
 
     private Maybe<TForeignKey> ForeignKeyOf(TKey key, Maybe<TLeft> row) => row.Exists ? findForeignKey(key, row.Value) : default;

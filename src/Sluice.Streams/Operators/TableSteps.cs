@@ -77,6 +77,14 @@ internal static class TableSteps
             outlet.Find = (key, out time) => store.Find(key, out time);
             return create(task, store, outlet);
         });
-        return new(new(step, input.KeySerde, serde), name);
+        ISerde<TKey> keys = input.Keys;
+        return new(new(step, input.KeySerde, serde), name) { AddExpiry = AddExpiry };
+
+        void AddExpiry(TimeSpan lifetime) => Expiry.Add(step, name, timers: null, lifetime, task => (store, key, value, time) =>
+        {
+            Outlet<TKey, TSum> outlet = task.OutletOf(step);
+            Maybe<TSum> old = outlet.NeedsOldValues ? new(store.Deserialize(serde, MessageComponentType.Value, value)) : default;
+            outlet.Send(new(new(store.Deserialize(keys, MessageComponentType.Key, key)), value: default, time, Headers.Empty, old));
+        });
     }
 }

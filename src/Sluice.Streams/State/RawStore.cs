@@ -26,6 +26,9 @@ internal sealed class RawStore
     /// <inheritdoc cref="TaskState.CheckSizesWith"/>
     public Action<string, long>? CheckSize { get; set; }
 
+    /// <summary>Gets the key and the timestamp of each value that is set, if the store's keys expire.</summary>
+    public Action<ReadOnlySpan<byte>, long>? OnPut { get; set; }
+
     public long PendingBytes => _changes.Entries.HeapBytes;
 
     public bool TryGet(ReadOnlySpan<byte> key, long time, long tag, out Cell cell) => _entries.TryGet(key, time, tag, out cell);
@@ -52,6 +55,7 @@ internal sealed class RawStore
 
     public void Put(ReadOnlySpan<byte> key, long time, long tag, ReadOnlySpan<byte> value, long timestamp)
     {
+        OnPut?.Invoke(key, timestamp);
         int keyBytes = key.Length + ChangelogFormat.ExtraBytes(Committed.Description.Kind);
         CheckSize?.Invoke(Committed.Partition.Topic, (long)keyBytes + value.Length);
         EntryId id = _changes.Set(key, time, tag, timestamp, value, isTombstone: false);

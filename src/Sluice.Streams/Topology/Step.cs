@@ -48,6 +48,9 @@ internal sealed class Step<TKey, TValue>(StepGraph graph, IReadOnlySet<string> s
 {
     public override void Connect(TaskContext task) => connect(task, task.OutletOf(this));
 
+    /// <summary>Adds to what it creates for each task.</summary>
+    public void Extend(Action<TaskContext, Outlet<TKey, TValue>> more) => connect += more;
+
     public Step<TKey, TValue> Labeled(string label)
     {
         Label = label;

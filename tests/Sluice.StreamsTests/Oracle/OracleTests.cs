@@ -79,6 +79,10 @@ public sealed class OracleTests(ITestOutputHelper log)
     /// <summary>Most topics must be equal record by record: keys, values, timestamps and order. These are the exceptions.</summary>
     private static IEnumerable<string> Normalize(string topic, IEnumerable<LoggedRecord> records, OracleCase input)
     {
+        // The internal topics of foreign-key joins have other formats. Java also sends tombstones for rows that have had no result.
+        if (topic.StartsWith("app-fk-", StringComparison.Ordinal)) return [];
+        if (topic.StartsWith("fk-", StringComparison.Ordinal)) return WithoutIdleTombstones(records);
+
         // The sequence number only keeps equal keys apart. Java counts in the whole store, and Sluice for each key and time.
         if (Is("this-join-store-changelog") || Is("other-join-store-changelog"))
             return Sorted(records.Select(record => record with { Key = record.Key![..^sizeof(int)] }));
@@ -100,5 +104,16 @@ public sealed class OracleTests(ITestOutputHelper log)
 
         static IEnumerable<string> Sorted(IEnumerable<LoggedRecord> records) =>
             records.Where(record => record.Value is not null).Select(record => record.ToString()).Order(StringComparer.Ordinal);
+    }
+
+    private static IEnumerable<string> WithoutIdleTombstones(IEnumerable<LoggedRecord> records)
+    {
+        HashSet<string> rows = [];
+        foreach (LoggedRecord record in records)
+        {
+            if (record.Value is not null) rows.Add(LoggedRecord.Hex(record.Key));
+            else if (!rows.Remove(LoggedRecord.Hex(record.Key))) continue;
+            yield return record.ToString();
+        }
     }
 }

@@ -74,6 +74,9 @@ internal static class OracleTopology
         first.Join(second).Select(Show).Join(second).Select(Show).To("table-twice");
         first.LeftJoin(second).Select(Show).OuterJoin(second).Select(Show).To("table-twice-outer");
         first.Join(mapped).Select(Show).To("table-self");
+        first.Join("fk-inner", second, value => Group(value)).Select(Show).To("fk-inner");
+        first.LeftJoin("fk-left", second, value => Group(value)).Select(Show).To("fk-left");
+        second.LeftJoin("fk-view", mapped, value => Group(value)).Select(Show).To("fk-view");
         var groups = first.GroupBy("groups", Group);
         groups.Count("table-count").To("table-count");
         groups.Reduce("table-reduce", Pair, Subtract).To("table-reduce");

@@ -165,6 +165,9 @@ public final class StreamsOracle {
         first.join(second, StreamsOracle::pair).join(second, StreamsOracle::pair).toStream().to("table-twice");
         first.leftJoin(second, StreamsOracle::pair).outerJoin(second, StreamsOracle::pair).toStream().to("table-twice-outer");
         first.join(mapped, StreamsOracle::pair).toStream().to("table-self");
+        first.join(second, StreamsOracle::group, StreamsOracle::pair, TableJoined.as("fk-inner")).toStream().to("fk-inner");
+        first.leftJoin(second, StreamsOracle::group, StreamsOracle::pair, TableJoined.as("fk-left")).toStream().to("fk-left");
+        second.leftJoin(mapped, StreamsOracle::group, StreamsOracle::pair, TableJoined.as("fk-view")).toStream().to("fk-view");
         KGroupedTable<String, String> groups = first.groupBy((key, value) -> KeyValue.pair(group(value), value), Grouped.as("groups"));
         groups.count(Materialized.as("table-count")).toStream().to("table-count");
         groups.reduce(StreamsOracle::pair, (sum, value) -> sum + "-" + value, Materialized.as("table-reduce"))
@@ -254,7 +257,8 @@ public final class StreamsOracle {
         producer.clear();
         for (var output : produced) {
             results.println(output.topic() + " " + hex(output.key()) + " " + hex(output.value()) + " " + output.timestamp());
-            if (output.topic().endsWith("-repartition")) pipe(output.topic(), output.key(), output.value(), output.timestamp(), results);
+            boolean isReadAgain = output.topic().endsWith("-repartition") || output.topic().endsWith("-topic");
+            if (isReadAgain) pipe(output.topic(), output.key(), output.value(), output.timestamp(), results);
         }
     }
 }
