@@ -42,6 +42,9 @@ internal sealed class RelayedConnection
     /// <summary>What the client uses.</summary>
     public ClientStream Stream { get; }
 
+    /// <summary>Hears of each request.</summary>
+    public required IdleTime IdleTime { get; init; }
+
     /// <summary>True if the connection is closed.</summary>
     public bool HasEnded { get; private set; }
 
@@ -79,6 +82,7 @@ internal sealed class RelayedConnection
             return true;
         }
         _request = ClientRequest.Read(bytes);
+        IdleTime.OnRequest(_request);
         _fault = _faults?.Find(_request, _broker) ?? InjectedFault.None;
         if (!_fault.Pause.IsCompleted)
             _ = _fault.Pause.ContinueWith(static (_, wake) => ((Action)wake!)(), _wake, TaskScheduler.Default);

@@ -65,6 +65,9 @@ public sealed class TestBroker
     /// <summary>True while clients can't connect yet.</summary>
     internal bool IsStarting => _node is not null && !_isReady;
 
+    /// <summary>Only the thread of the cluster may ask.</summary>
+    internal bool IsServing => _isReady && _process is { IsPaused: false };
+
     private bool IsController => _cluster.ControllerIds.Contains(Id);
 
     /// <summary>
@@ -220,6 +223,7 @@ public sealed class TestBroker
             ("transaction.state.log.num.partitions", "1"),
             ("transaction.state.log.replication.factor", replicas),
             ("transaction.state.log.min.isr", "1"), // like all other topics here, so that a test can stop brokers
+            ("transaction.remove.expired.transaction.cleanup.interval.ms", "600000"), // IdleTime relies on it
             ("share.coordinator.state.topic.num.partitions", "1"),
             ("share.coordinator.state.topic.replication.factor", replicas),
             ("share.coordinator.state.topic.min.isr", "1"),

@@ -13,9 +13,10 @@ internal sealed class TestClock : TimeProvider, ISkippingClock
     private readonly List<WeakReference<ClientThread>> _clients = [];
     private readonly long _start = System.GetTimestamp();
     private long _skippedTicks;
+    private long _leapedTicks;
     private int _firing; // timers whose callbacks run now
 
-    /// <summary>The real and the skipped time since the clock was created.</summary>
+    /// <summary>The real and the skipped time since the clock was created, without leaps. Timers are due by this time.</summary>
     public TimeSpan Elapsed => new(System.GetElapsedTime(_start).Ticks + Interlocked.Read(ref _skippedTicks));
 
     /// <summary>When the next timer is due, or null if none is running.</summary>
@@ -26,6 +27,24 @@ internal sealed class TestClock : TimeProvider, ISkippingClock
             lock (_gate) return _running.Count == 0 ? null : _running.Min(static timer => timer.Due);
         }
     }
+
+    /// <summary>The idle time that has passed in leaps.</summary>
+    public TimeSpan Leaped => new(Interlocked.Read(ref _leapedTicks));
+
+    /// <inheritdoc/>
+    public TimeProvider Routine => field ??= new RoutineClock(this);
+
+    /// <summary>When the next timer is due that no leap may pass, or null.</summary>
+    public TimeSpan? NextStop
+    {
+        get
+        {
+            lock (_gate) return _running.Where(static timer => !timer.IsRoutine).Min(static timer => (TimeSpan?)timer.Due);
+        }
+    }
+
+    /// <summary>When such a timer has last fired.</summary>
+    public TimeSpan LastStop { get; private set; }
 
     /// <summary>True while a timer is due whose callback hasn't ended.</summary>
     public bool IsAnyDue
@@ -43,10 +62,10 @@ internal sealed class TestClock : TimeProvider, ISkippingClock
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
     /// <inheritdoc/>
-    public override long GetTimestamp() => Elapsed.Ticks;
+    public override long GetTimestamp() => (Elapsed + Leaped).Ticks;
 
     /// <inheritdoc/>
-    public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddTicks(Interlocked.Read(ref _skippedTicks));
+    public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddTicks(Interlocked.Read(ref _skippedTicks)) + Leaped;
 
     /// <inheritdoc/>
     public void AddClient(ClientThread thread)
@@ -77,12 +96,58 @@ internal sealed class TestClock : TimeProvider, ISkippingClock
         }
     }
 
+    /// <summary>Lets some time be over at once, except for the timers and timestamps of <see cref="Routine"/>.</summary>
+    public void Leap(TimeSpan time)
+    {
+        lock (_gate)
+        {
+            Interlocked.Add(ref _leapedTicks, time.Ticks);
+            foreach (Timer timer in _running.Where(static timer => !timer.IsRoutine))
+            {
+                timer.Due -= time;
+                timer.Schedule();
+            }
+        }
+    }
+
+    /// <summary>Lets no timer of <see cref="Routine"/> that runs now be due before a time.</summary>
+    public void PostponeRoutine(TimeSpan until)
+    {
+        lock (_gate)
+        {
+            foreach (Timer timer in _running.Where(timer => timer.IsRoutine && timer.Due < until)) timer.Due = until;
+        }
+    }
+
+    public bool HasRoutineTimerBetween(TimeSpan from, TimeSpan to)
+    {
+        lock (_gate) return _running.Any(timer => timer.IsRoutine && timer.Due > from && timer.Due <= to);
+    }
+
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var timer = new Timer(this, callback, state);
         timer.Change(dueTime, period);
         return timer;
+    }
+
+    private sealed class RoutineClock(TestClock clock) : TimeProvider
+    {
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
+
+        public override long GetTimestamp() => clock.Elapsed.Ticks;
+
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = new Timer(clock, callback, state) { IsRoutine = true };
+            timer.Change(dueTime, period);
+            return timer;
+        }
     }
 
     private sealed class Timer : ITimer
@@ -100,7 +165,9 @@ internal sealed class TestClock : TimeProvider, ISkippingClock
             _real = System.CreateTimer(static timer => ((Timer)timer!).Fire(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
 
-        public TimeSpan Due { get; private set; }
+        public TimeSpan Due { get; set; }
+
+        public bool IsRoutine { get; init; }
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
@@ -162,6 +229,7 @@ internal sealed class TestClock : TimeProvider, ISkippingClock
                     return;
                 }
                 Restart(_period > TimeSpan.Zero ? _period : Timeout.InfiniteTimeSpan);
+                if (!IsRoutine) _clock.LastStop = _clock.Elapsed;
                 _clock._firing++;
             }
             try

@@ -24,6 +24,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     private readonly TestClock _clock = new();
     private readonly List<RelayedConnection> _connections = []; // only for the thread of the cluster
+    private readonly IdleTime _idleTime;
     private readonly LoopbackListeners? _listeners;
     private readonly TlsGateway? _tls;
     private readonly Lazy<KafkaClient> _client;
@@ -36,6 +37,7 @@ public sealed class TestCluster : IAsyncDisposable
     {
         Options = options;
         _listeners = listeners;
+        _idleTime = new IdleTime(_clock, options);
         Users = new TestUsers(options);
         Faults = new FaultPlan(_clock);
         Network = new TestNetwork(this);
@@ -164,6 +166,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// Lets time pass without waiting for it. Everything that is due meanwhile happens in its order, in the cluster and in the clients that
     /// have its clock. Other clients miss their heartbeats.
     /// </summary>
+    /// <remarks>From an hour on, the clock leaps from one timer of the application to the next while the cluster is idle.</remarks>
     public Task AdvanceAsync(TimeSpan by, CancellationToken cancellationToken = default) =>
         SkipAsync(by, static () => false, cancellationToken);
 
@@ -268,7 +271,7 @@ public sealed class TestCluster : IAsyncDisposable
                 link.Dispose();
                 throw new IOException($"Broker {broker} isn't running.");
             }
-            connection = new RelayedConnection(link, Brokers[broker - 1], faults, Thread.Wake);
+            connection = new RelayedConnection(link, Brokers[broker - 1], faults, Thread.Wake) { IdleTime = _idleTime };
             _connections.Add(connection);
         }).ConfigureAwait(false);
         return _tls is null || faults is null ? connection!.Stream : _tls.Encrypt(connection!.Stream);
@@ -281,6 +284,7 @@ public sealed class TestCluster : IAsyncDisposable
         {
             if (broker.Disk.TakeDelay() is var delay && delay > TimeSpan.Zero) _clock.Skip(delay);
         }
+        if (_idleTime.AreClientsDozing) return false;
         bool hasMoved = false;
         foreach (RelayedConnection connection in _connections) hasMoved |= connection.Carry();
         _connections.RemoveAll(static connection => connection.HasEnded);
@@ -302,14 +306,18 @@ public sealed class TestCluster : IAsyncDisposable
         try
         {
             TimeSpan end = _clock.Elapsed + by;
+            bool leaps = Options.LeapOverIdleTime && by >= IdleTime.LongAdvance;
             while (true)
             {
-                long traffic = await SettleAsync(isOver).WaitAsync(cancellationToken).ConfigureAwait(false);
+                (long traffic, bool isQuiet) = await SettleAsync(isOver).WaitAsync(cancellationToken).ConfigureAwait(false);
                 cancellationToken.ThrowIfCancellationRequested();
                 if (isOver()) return true;
                 if (_clock.Elapsed >= end) return false;
+                TimeSpan until = end;
+                if (leaps && isQuiet) await Thread.RunAsync(() => until = PassIdleTime(by, ref end)).ConfigureAwait(false);
+                else if (leaps && end - _clock.Elapsed > SettleLimit) until = _clock.Elapsed + SettleLimit;
                 // Clients get a turn whenever they have something to do.
-                await Thread.SkipAsync(end, () => isOver() || cancellationToken.IsCancellationRequested || _clock.IsAnyDue
+                await Thread.SkipAsync(until, () => isOver() || cancellationToken.IsCancellationRequested || _clock.IsAnyDue
                     || Interlocked.Read(ref _traffic) != traffic).ConfigureAwait(false);
             }
         }
@@ -319,11 +327,22 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Leaves out what an idle cluster doesn't need, which brings the end nearer. Returns when to look again.</summary>
+    private TimeSpan PassIdleTime(TimeSpan advance, ref TimeSpan end)
+    {
+        // During an outage, clients wait for their timeouts without any request.
+        if (!Network.IsWhole || !Brokers.All(static broker => broker.IsServing)) return end;
+        long leapMs = _idleTime.Leap(advance, end);
+        Thread.Time.JumpWall(leapMs);
+        end -= TimeSpan.FromMilliseconds(leapMs);
+        return _idleTime.Doze(end);
+    }
+
     /// <summary>
     /// Waits until the cluster and its clients have nothing to do now. It can't see what threads of the test are busy with. Returns how
     /// much was exchanged until then.
     /// </summary>
-    private async Task<long> SettleAsync(Func<bool> isOver)
+    private async Task<(long Traffic, bool IsQuiet)> SettleAsync(Func<bool> isOver)
     {
         long start = TimeProvider.System.GetTimestamp();
         while (true)
@@ -334,7 +353,7 @@ public sealed class TestCluster : IAsyncDisposable
             await Thread.RestAsync().ConfigureAwait(false);
             long traffic = Interlocked.Read(ref _traffic);
             bool isQuiet = traffic == before && !_clock.IsAnyDue;
-            if (isQuiet || isOver() || TimeProvider.System.GetElapsedTime(start) > SettleLimit) return traffic;
+            if (isQuiet || isOver() || TimeProvider.System.GetElapsedTime(start) > SettleLimit) return (traffic, isQuiet);
         }
     }
 

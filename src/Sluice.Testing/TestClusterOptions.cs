@@ -34,6 +34,12 @@ public sealed class TestClusterOptions
     public IReadOnlyList<SaslMechanism> SaslMechanisms { get; set; } =
         [SaslMechanism.Plain, SaslMechanism.ScramSha256, SaslMechanism.ScramSha512];
 
+    /// <summary>
+    /// Whether <see cref="TestCluster.AdvanceAsync"/> by an hour or more leaves out most heartbeats and empty fetches. Switch it off for
+    /// code that has no timer, but looks at the clock between its reads.
+    /// </summary>
+    public bool LeapOverIdleTime { get; set; } = true;
+
     /// <summary>Settings of all brokers, with Kafka's names.</summary>
     public IDictionary<string, string> BrokerConfig { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 

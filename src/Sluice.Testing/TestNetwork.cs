@@ -24,6 +24,8 @@ public sealed class TestNetwork
 
     internal MemoryNetwork Memory { get; }
 
+    internal bool IsWhole => _links.AreWhole;
+
     /// <summary>Cuts these brokers off from all others. They still reach one another, and clients reach all.</summary>
     public Task IsolateAsync(params IEnumerable<TestBroker> brokers)
     {
@@ -50,6 +52,8 @@ public sealed class TestNetwork
     {
         private readonly HashSet<(string From, string To)> _cut = [];
         private readonly Queue<Action> _waiting = new();
+
+        public bool AreWhole => _cut.Count == 0;
 
         public void Cut(string one, string other) => _cut.UnionWith([(one, other), (other, one)]);
 

@@ -84,7 +84,7 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
         (options.TimeProvider as ISkippingClock)?.AddClient(thread);
         var runtime = new ClientRuntime(
             config.ToClientSettings(),
-            options.TimeProvider == TimeProvider.System ? thread.Time : options.TimeProvider,
+            options.TimeProvider == TimeProvider.System ? thread.Time : options.TimeProvider.ForRoutine(),
             options.LoggerFactory ?? NullLoggerFactory.Instance,
             options.Dial is { } dial ? new Dialer(dial) : DialAsync)
         {

@@ -15,7 +15,7 @@ internal sealed class LeaderWatch(ListenerRuntime runtime)
         {
             try
             {
-                await Task.Delay(Interval, runtime.Time, stopping).ConfigureAwait(false);
+                await Task.Delay(Interval, runtime.Time.ForRoutine(), stopping).ConfigureAwait(false);
                 await AskAsync(stopping).ConfigureAwait(false);
             }
             catch (Exception failure)

@@ -40,7 +40,7 @@ internal sealed class ShareMembership<TKey, TValue> : IMembership
     public HeldRecord Hold(ShareRecord<TKey, TValue> record, TimeSpan now)
     {
         Own(record.Record.TopicPartition);
-        _timer ??= _runtime.Time.CreateTimer(_ => OnTick(), null, Tick, Tick);
+        _timer ??= _runtime.Time.ForRoutine().CreateTimer(_ => OnTick(), null, Tick, Tick);
         if (_held.Count > 2 * _dispatcher.InFlight) _held.RemoveAll(static one => one.IsDone);
         _held.Add(new HeldRecord(record.Acknowledge, record.DeliveryCount, now));
         return _held[^1];

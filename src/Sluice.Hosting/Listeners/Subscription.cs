@@ -47,7 +47,7 @@ internal sealed class Subscription(ListenerRuntime runtime, IMembership membersh
     }
 
     private Task PauseAsync(CancellationToken stopping) =>
-        Task.Delay(_isUnfinished && Soon < _interval ? Soon : _interval, runtime.Time, stopping);
+        Task.Delay(_isUnfinished && Soon < _interval ? Soon : _interval, runtime.Time.ForRoutine(), stopping);
 
     private async Task UpdateAsync(CancellationToken stopping)
     {

@@ -74,7 +74,7 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
         Task commit = Task.CompletedTask;
         while (true)
         {
-            await crash.WaitAsync(Runtime.Options.CommitInterval, Runtime.Time, Stop.Requested)
+            await crash.WaitAsync(Runtime.Options.CommitInterval, Runtime.Time.ForRoutine(), Stop.Requested)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (crash.IsCompleted || Stop.Requested.IsCancellationRequested) return;
             Watch();

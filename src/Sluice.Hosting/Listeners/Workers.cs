@@ -23,6 +23,7 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
     private readonly FailedRecords _failed;
     private readonly CancellationToken _stopping;
     private readonly ITimer _timer;
+    private readonly ITimer? _testStop;
     private readonly TaskCompletionSource _readsEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ExecutionContext? _context = ExecutionContext.Capture(); // It tells handlers which listener they are in.
     private TimeSpan _nextTick;
@@ -43,7 +44,8 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
     {
         (_runtime, _dispatcher, _intake, _failed, _stopping) = (runtime, runtime.Dispatcher, intake, failed, stopping);
         _calls = new HandlerCalls<TKey, TValue>(runtime, handler, OnChanged);
-        _timer = runtime.Time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _testStop = runtime.Time.CreateStop();
+        _timer = runtime.Time.ForRoutine().CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     private bool IsEnding => _stopping.IsCancellationRequested || _runtime.Crash.Task.IsCompleted;
@@ -59,7 +61,11 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
         lock (_runtime.Lock) return _isReading ? _readsEnded.Task : Task.CompletedTask;
     }
 
-    public void Dispose() => _timer.Dispose();
+    public void Dispose()
+    {
+        _timer.Dispose();
+        _testStop?.Dispose();
+    }
 
     void IThreadPoolWorkItem.Execute() => _ = WorkAsync();
 
@@ -78,6 +84,7 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
             }
             if (now >= _lastRead + MaxSweepTime) _dispatcher.SplitSweep();
             _dispatcher.OnTime(now);
+            _testStop?.StopIn((_dispatcher.NextDue - now)?.TotalMilliseconds);
             SetTimer(_nextTick);
             OnChanged();
         }

@@ -14,6 +14,7 @@ internal sealed class TaskWatermarks : IRecordGate
     private readonly RepartitionOutput[] _outputs;
     private readonly OutputBuffer _records;
     private readonly bool _hasWatchedInput;
+    private readonly ITimer? _testStop;
     private int _spentRecords;
     private bool _isBusy = true;
     private long _committedSettled = long.MinValue;
@@ -31,6 +32,7 @@ internal sealed class TaskWatermarks : IRecordGate
                select new RepartitionOutput(context, run.Owner, topic, start.Offsets),
         ];
         if (_awaited.Length + _outputs.Length > 0) core.Time.Gate = this;
+        if (core.Time.ClockTimers.Count > 0) _testStop = context.Time.CreateStop();
     }
 
     /// <summary>True if its last time slice has ended at a record that waits for other tasks.</summary>
@@ -71,6 +73,7 @@ internal sealed class TaskWatermarks : IRecordGate
     public void AfterSlice(bool isBusy)
     {
         _isBusy = isBusy;
+        _testStop?.StopIn(_core.Time.ClockTimers.Min(static findNext => findNext()) - _context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         Spend();
         IsWaiting = IsHeldBack || Array.Exists(_feeds, static feed => feed.Sorter is { Count: > 0 }) || _core.Time.AwaitsCatchingUp;
         bool getsWatermarks = _hasWatchedInput || _context.Options.IdleClockDelay is not null;
