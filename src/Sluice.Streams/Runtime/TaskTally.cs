@@ -65,7 +65,7 @@ internal sealed class TaskTally(StreamsContext context, string task)
         string which = record.Topic is null ? "a result" : $"offset {record.Offset} of {record.Topic}";
         if (record.Reason == DropReason.NoPartner)
         {
-            return $"has found no partner for {which} in the step {record.Step}. If the table was written later than the stream, "
+            return $"has found no partner for {which} in the step {record.Step}. If a KTable was written later than the stream, "
                 + "call LoadFirst() on it. Further such records are only counted.";
         }
         string why = record.Reason switch
