@@ -22,8 +22,10 @@ public record ClusterLoad(PlannedBroker[] Brokers, PlannedPartition[] Partitions
         // A move that ends between the two requests must still count as under way. Otherwise its partition would seem to have the old
         // and the new replicas for good, and a plan could keep all of them.
         IReadOnlyList<PartitionReassignment> before = await admin.ListPartitionReassignmentsAsync(null, stop);
-        Dictionary<TopicPartition, int[]> replicas =
-            await ReadReplicasAsync(admin, await admin.ListTopicsAsync(includeInternal: true, stop), stop);
+        Dictionary<TopicPartition, int[]> replicas = (
+            from topic in (await admin.DescribeAllTopicsAsync(stop)).OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+            from partition in topic.Partitions
+            select (new TopicPartition(topic.Name, partition.Id), partition.Replicas.ToArray())).ToDictionary();
         var moving = (await admin.ListPartitionReassignmentsAsync(null, stop)).UnionBy(before, static move => move.Partition);
         var directories = await sizes.ReadAsync(from broker in brokers where !broker.IsFenced select broker.Id, replicas.Keys, stop);
 

@@ -12,24 +12,16 @@ public sealed class LogDirectoryReader(IAdminClient admin, Action<string> warn)
     public async Task<ILookup<int, LogDirectoryDescription>> ReadAsync(
         IEnumerable<int> brokers, IReadOnlyCollection<TopicPartition> partitions, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(Limit);
-        var calls = brokers.Except(_silentBrokers)
-            .ToDictionary(static id => id, id => admin.DescribeReplicaLogDirectoriesAsync([id], partitions, limit.Token));
-        List<(int Broker, LogDirectoryDescription Directory)> found = [];
-        foreach (var (broker, call) in calls)
+        IAdminClient limited = admin.WithSilenceLimit(Limit);
+        var results = await PartialResults.ReadAsync(
+            brokers.Except(_silentBrokers), ids => limited.DescribeReplicaLogDirectoriesAsync(ids, partitions, stop));
+        if (results.Where(static broker => !broker.IsSuccess).ToList() is [var first, ..] failed)
         {
-            try
-            {
-                found.AddRange((await call)[0].EnsureSuccess().Select(directory => (broker, directory)));
-            }
-            catch (Exception e) when (e is KafkaException or OperationCanceledException && !stop.IsCancellationRequested)
-            {
-                string reason = (e as KafkaException)?.Error.Reason ?? "It has not responded.";
-                warn($"The sizes of the replicas on broker {broker} are unknown. {reason}");
-                _silentBrokers.Add(broker);
-            }
+            List<int> ids = failed.ConvertAll(static broker => broker.Item);
+            warn($"The sizes of the replicas on {Sentences.NameBrokers(ids)} are unknown. {first.Error!.Reason}");
+            _silentBrokers.UnionWith(ids);
         }
+        var found = from broker in results from directory in broker.Value ?? [] select (Broker: broker.Item, Directory: directory);
         return found.ToLookup(static one => one.Broker, static one => one.Directory);
     }
 }

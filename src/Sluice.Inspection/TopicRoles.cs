@@ -17,6 +17,8 @@ internal sealed record TopicRoles(IReadOnlyList<string> SchemaTopics)
 
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
+    private const string RegistryTopic = "sluice.registry.topic";
+    private const string RegistryListeners = "sluice.registry.listeners";
     private const string Policy = "cleanup.policy";
     private const string UncleanElection = "unclean.leader.election.enable";
 
@@ -71,10 +73,11 @@ internal sealed record TopicRoles(IReadOnlyList<string> SchemaTopics)
     public static async Task<TopicRoles> ReadAsync(
         IAdminClient admin, IEnumerable<BrokerDescription> brokers, TimeSpan patience, CancellationToken cancellation)
     {
-        IReadOnlyDictionary<string, ConfigValue>?[] settings = await Task.WhenAll(
-            from broker in brokers
-            where !broker.IsFenced
-            select TryAsync(limit => admin.DescribeConfigAsync(ConfigTarget.Broker(broker.Id), limit), patience, cancellation));
+        IAdminClient limited = patience == Timeout.InfiniteTimeSpan ? admin : admin.WithSilenceLimit(patience);
+        var described = await PartialResults.ReadAsync(
+            from broker in brokers where !broker.IsFenced select ConfigTarget.Broker(broker.Id),
+            targets => limited.DescribeNamedConfigsAsync(targets, [RegistryTopic, RegistryListeners], cancellation));
+        var settings = described.Select(static broker => broker.Value);
         return new TopicRoles([.. settings.Select(FindOwnTopic).OfType<string>().Distinct().Order(StringComparer.Ordinal)]);
     }
 
@@ -92,7 +95,9 @@ internal sealed record TopicRoles(IReadOnlyList<string> SchemaTopics)
         TopicRoles roles = await ReadAsync(admin, Patience, cancellation);
         if (candidates.Keys.FirstOrDefault(roles.HoldsSchemas) is { } named) return named;
         IEnumerable<ConfigTarget> targets = candidates.Keys.Select(ConfigTarget.Topic);
-        foreach (var topic in await TryAsync(limit => admin.DescribeConfigsAsync(targets, limit), Patience, cancellation) ?? [])
+        IAdminClient limited = admin.WithSilenceLimit(Patience);
+        var policies = await PartialResults.ReadAsync(targets, all => limited.DescribeNamedConfigsAsync(all, [Policy], cancellation));
+        foreach (var topic in policies)
         {
             if (topic.Value?.GetValueOrDefault(Policy)?.Value != "compact") continue;
             TopicDescription compacted = candidates[topic.Item.Name];
@@ -104,8 +109,8 @@ internal sealed record TopicRoles(IReadOnlyList<string> SchemaTopics)
 
     private static string? FindOwnTopic(IReadOnlyDictionary<string, ConfigValue>? settings)
     {
-        if (settings?.GetValueOrDefault("sluice.registry.topic")?.Value is { Length: > 0 } name) return name;
-        return string.IsNullOrEmpty(settings?.GetValueOrDefault("sluice.registry.listeners")?.Value) ? null : UsualSchemaTopic;
+        if (settings?.GetValueOrDefault(RegistryTopic)?.Value is { Length: > 0 } name) return name;
+        return string.IsNullOrEmpty(settings?.GetValueOrDefault(RegistryListeners)?.Value) ? null : UsualSchemaTopic;
     }
 
     private static async Task<StoredBatches?> ReadFirstAsync(IAdminClient admin, TopicDescription topic, CancellationToken cancellation)

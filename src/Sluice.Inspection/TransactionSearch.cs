@@ -6,7 +6,10 @@ namespace Sluice.Inspection;
 /// <param name="cancellation">Ends the search.</param>
 public sealed class TransactionSearch(IAdminClient admin, int? broker, CancellationToken cancellation = default)
 {
-    private const int PartitionsPerCall = 500;
+    /// <summary>This only limits the memory. The client divides each call among the leaders, and into requests.</summary>
+    private const int PartitionsPerCall = 20_000;
+
+    private const int PartitionsPerRequest = 500;
 
     /// <summary>Returns the partitions of a topic, or of all topics. If there is a broker, it has a replica of each.</summary>
     public async Task<IEnumerable<TopicPartition>> FindPartitionsAsync(string? name) =>
@@ -39,7 +42,7 @@ public sealed class TransactionSearch(IAdminClient admin, int? broker, Cancellat
     private async Task<List<OpenTransaction>> FindOpenAsync(IEnumerable<TopicPartition> partitions)
     {
         List<OpenTransaction> open = [];
-        foreach (TopicPartition[] some in partitions.Chunk(PartitionsPerCall))
+        foreach (TopicPartition[] some in partitions.Chunk(broker is null ? PartitionsPerCall : PartitionsPerRequest))
         {
             open.AddRange(from result in await DescribeProducersAsync(some)
                           from producer in result.EnsureSuccess()

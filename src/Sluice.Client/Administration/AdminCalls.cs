@@ -41,6 +41,10 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
                 attempts++;
                 return await attempt(either.Token).Stay();
             }
+            catch (KafkaException failure) when (failure.Error.Id == AdminErrors.NoResponseId && cancellationToken.IsCancellationRequested)
+            {
+                throw new OperationCanceledException(cancellationToken);
+            }
             catch (KafkaException failure) when (HasPatience(begin) && IsWorthRepeating(failure.Error, ref firstUnknownTopic))
             {
                 last = failure;
@@ -88,6 +92,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         {
             TItem[] open = [.. all.Where(item => !results.TryGetValue(item, out TResult? known) || IsPassing(known.Error))];
             foreach (TResult result in await attempt(open, token).Stay()) results[result.Item] = result;
+            if (requests.Silence is not null) cancellationToken.ThrowIfCancellationRequested();
             if (!open.All(results.ContainsKey)) throw AdminErrors.IncompleteResponse(operation);
             // Unknown topics are repeated for a shorter time than everything else, so that they come last.
             Error? error = open.Select(item => results[item].Error).Where(IsPassing)
@@ -121,8 +126,13 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
             operation);
 
     /// <summary>Returns true if the call waits for this error to go away.</summary>
-    private bool IsPassing(Error? error) =>
-        error is { IsRetriable: true } && (requests.Patience is null || error.Id != AdminErrors.NoLeaderId);
+    private bool IsPassing(Error? error) => error switch
+    {
+        null or { IsRetriable: false } => false,
+        { Id: AdminErrors.NoLeaderId } => requests.Patience is null,
+        { Id: AdminErrors.NoResponseId } => requests.Silence is null,
+        _ => true,
+    };
 
     private bool HasPatience(long begin) =>
         requests.Patience is not { } patience || patience == Timeout.InfiniteTimeSpan || runtime.Time.GetElapsedTime(begin) < patience;

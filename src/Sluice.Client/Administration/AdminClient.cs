@@ -183,6 +183,9 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     public Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken) =>
         _groups.ListGroupsAsync(cancellationToken);
 
+    public Task<IReadOnlyList<AdminResult<int, IReadOnlyList<GroupListing>>>> ListGroupsByBrokerAsync(
+        CancellationToken cancellationToken) => _groups.ListGroupsByBrokerAsync(cancellationToken);
+
     public Task<IReadOnlyList<GroupListing>> FindGroupsAsync(IEnumerable<GroupState> states, CancellationToken cancellationToken) =>
         _groups.FindGroupsAsync(states, cancellationToken);
 
@@ -233,6 +236,10 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     public Task<IReadOnlyList<ShareGroupOffset>> ListShareGroupOffsetsAsync(string group, CancellationToken cancellationToken) =>
         _shareOffsets.ListShareGroupOffsetsAsync(group, cancellationToken);
 
+    public Task<IReadOnlyList<AdminResult<string, IReadOnlyList<ShareGroupOffset>>>> ListOffsetsOfShareGroupsAsync(
+        IEnumerable<string> groups, CancellationToken cancellationToken) =>
+        _shareOffsets.ListOffsetsOfShareGroupsAsync(groups, cancellationToken);
+
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterShareGroupOffsetsAsync(
         string group, IEnumerable<TopicPartitionOffset> offsets, CancellationToken cancellationToken) =>
         _shareOffsets.AlterShareGroupOffsetsAsync(group, offsets, cancellationToken);
@@ -260,6 +267,8 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     public IAdminClient Through(BrokerDescription broker) => _cluster.Through(broker);
 
     public IAdminClient WithPatience(TimeSpan patience) => _cluster.WithPatience(patience);
+
+    public IAdminClient WithSilenceLimit(TimeSpan limit, TimeProvider? time) => _cluster.WithSilenceLimit(limit, time);
 
     public Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken) =>
         _cluster.UnregisterBrokerAsync(broker, cancellationToken);

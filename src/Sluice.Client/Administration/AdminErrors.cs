@@ -7,6 +7,7 @@ namespace Sluice.Administration;
 internal static class AdminErrors
 {
     public const string NoLeaderId = "SLU4003";
+    public const string NoResponseId = "SLU4011";
 
     /// <summary>Returns the error of a broker, or null if there is none.</summary>
     /// <param name="action">What was asked for, such as <c>describe the group "billing"</c>.</param>
@@ -69,7 +70,11 @@ internal static class AdminErrors
         $"Broker {broker} has no replica of {partition} that it could move. If it gets one before its next start, it uses the directory.");
 
     public static Error NoResponse(BrokerNode broker) => new(
-        ErrorCode.RequestTimedOut, "SLU4011", $"Broker {broker.Id} at {broker.Address} has not responded.", IsRetriable: true);
+        ErrorCode.RequestTimedOut, NoResponseId, $"Broker {broker.Id} at {broker.Address} has not responded.", IsRetriable: true);
+
+    public static Error Silence(BrokerNode? broker) => broker is { } silent
+        ? NoResponse(silent)
+        : new(ErrorCode.RequestTimedOut, NoResponseId, "No broker has responded.", IsRetriable: true);
 
     public static Error NotDelivered(TopicPartitionOffset position, int broker) => new(
         ErrorCode.KafkaStorageError,

@@ -15,6 +15,11 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     /// <summary>The type of endpoints with which DescribeCluster lists controllers.</summary>
     public const sbyte ControllerEndpoints = 2;
 
+    /// <summary>
+    /// So many topics, partitions or groups does one request name. A broker handles it in one piece, while its other clients wait.
+    /// </summary>
+    public const int ItemsPerRequest = 500;
+
     private const short OneCoordinatorVersion = 3;
 
     private volatile bool _findsController;
@@ -35,15 +40,25 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     /// <summary>How long a broker may fail or take no connection. If null, calls wait also for partitions without a leader.</summary>
     public TimeSpan? Patience { get; private init; }
 
+    /// <summary>Ends the wait for brokers that are silent, or null.</summary>
+    public SilenceLimit? Silence { get; private init; }
+
     /// <summary>The node that gets all requests that any node can handle, or null.</summary>
     private BrokerAddress? Only { get; init; }
 
     /// <summary>Returns an object that sends to one node whatever any node can handle.</summary>
-    public AdminRequests Through(BrokerAddress address) => new(runtime, metadata, connections) { Only = address, Patience = Patience };
+    public AdminRequests Through(BrokerAddress address) =>
+        new(runtime, metadata, connections) { Only = address, Patience = Patience, Silence = Silence };
 
     /// <inheritdoc cref="IClusterAdmin.WithPatience"/>
     public AdminRequests WithPatience(TimeSpan patience) =>
-        new(runtime, metadata, connections) { Only = Only, Patience = patience, _recent = _recent };
+        new(runtime, metadata, connections) { Only = Only, Patience = patience, Silence = Silence, _recent = _recent };
+
+    /// <inheritdoc cref="IClusterAdmin.WithSilenceLimit"/>
+    public AdminRequests WithSilenceLimit(TimeSpan limit, TimeProvider? time) => new(runtime, metadata, connections)
+    {
+        Only = Only, Patience = Patience ?? limit, Silence = new SilenceLimit(limit, time ?? runtime.Time), _recent = _recent,
+    };
 
     /// <summary>Sends a request that every broker can handle.</summary>
     public Task<TResponse> SendToAnyAsync<TResponse>(ApiKey key, IMessage request, CancellationToken cancellationToken)
@@ -73,12 +88,13 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             Preferred = _recent is { IsOpen: true } recent ? recent.Address : null,
             IsRepeatable = isRead,
         };
-        if (Only is { } only) return await any.RequestFromAsync(only, AskAsync, cancellationToken).Stay();
+        if (Only is { } only)
+            return await LimitAsync(null, token => any.RequestFromAsync(only, AskAsync, token), cancellationToken).Stay();
         try
         {
-            return await any.RequestAsync(metadata.Nodes, AskAsync, cancellationToken).Stay();
+            return await LimitAsync(null, token => any.RequestAsync(metadata.Nodes, AskAsync, token), cancellationToken).Stay();
         }
-        catch (OperationCanceledException)
+        catch (Exception e) when (e is OperationCanceledException or KafkaException { Error.Id: AdminErrors.NoResponseId })
         {
             _recent = null; // otherwise, callers with little patience would never get past a broker that is silent
             throw;
@@ -125,7 +141,8 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     {
         using IDisposable? watch = Watch(broker, key);
         BrokerConnection connection = await ConnectAsync(broker, cancellationToken).Stay();
-        return await SendAsync<TResponse>(connection, key, request, highestVersion, cancellationToken).Stay();
+        return await LimitAsync(broker, token => SendAsync<TResponse>(connection, key, request, highestVersion, token), cancellationToken)
+            .Stay();
     }
 
     /// <summary>Sends a request to one broker, and returns the response without copying it. The caller must dispose it.</summary>
@@ -138,7 +155,8 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         var frame = new RequestFrame(key, version, runtime.Settings.ClientId);
         request.Write(frame.Writer, version);
         Task<ResponseFrame> response = await connection.SendAsync(frame, runtime.Settings.RequestTimeout, cancellationToken).Stay();
-        return (await response.WaitOrDisposeAsync(cancellationToken).Stay(), version);
+        Task<ResponseFrame> limited = LimitAsync(broker, async token => await response.WaitOrDisposeAsync(token).Stay(), cancellationToken);
+        return (await limited.Stay(), version);
     }
 
     /// <summary>
@@ -186,13 +204,23 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     public async Task<Routes<TopicPartition>> FindLeadersAsync(
         IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
     {
-        HashSet<string> topics = [.. partitions.Select(static one => one.Topic)];
-        MetadataResponse response = await FindTopicsAsync(topics, cancellationToken).Stay();
+        var response = new MetadataResponse();
+        foreach (string[] names in partitions.Select(static one => one.Topic).Distinct().Chunk(ItemsPerRequest))
+        {
+            MetadataResponse part = await FindTopicsAsync(names, cancellationToken).Stay();
+            response.Brokers = part.Brokers;
+            response.Topics.AddRange(part.Topics.IntersectBy(names, static topic => topic.Name));
+        }
         Routes<TopicPartition> routes = Responsibilities.ReadLeaders(response, partitions);
         routes.IsReplacedAsync = async (leader, led, token) =>
         {
             // The first response has the epochs, which tell whether the second comes from a broker that is behind.
-            ClusterView before = MetadataReader.Read(ClusterView.Empty, response, topics);
+            HashSet<string> topics = [.. led.Select(static one => one.Topic)];
+            var first = new MetadataResponse
+            {
+                Brokers = response.Brokers, Topics = response.Topics.FindAll(topic => topics.Contains(topic.Name!)),
+            };
+            ClusterView before = MetadataReader.Read(ClusterView.Empty, first, topics);
             ClusterView now = MetadataReader.Read(before, await FindTopicsAsync(topics, token).Stay(), topics);
             return new ReplicaRole(metadata, leader.Address, led) { IsRepeatable = true }.IsReplacedIn(now);
         };
@@ -214,24 +242,37 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             IsReplacedAsync = async (coordinator, coordinated, token) =>
                 (await FindCoordinatorsAsync(coordinated, ofTransactions, token).Stay()).ByBroker.Keys.Any(now => now != coordinator),
         };
-        IEnumerable<string> open = ids;
-        while (open.FirstOrDefault() is { } first)
+        string kind = ofTransactions ? "transactional id" : "group";
+        foreach (string[] some in ids.Chunk(ItemsPerRequest))
         {
-            // Older brokers take one id at a time.
-            FindCoordinatorResponse response = await SendToAnyAsync<FindCoordinatorResponse>(ApiKey.FindCoordinator, Ask, cancellationToken)
-                .Stay();
-            Responsibilities.ReadCoordinators(response, first, routes, ofTransactions ? "transactional id" : "group");
-            open = response.Coordinators.Count > 0 ? [] : open.Skip(1);
+            FindCoordinatorResponse response = await AskAsync(some).Stay();
+            Responsibilities.ReadCoordinators(response, some[0], routes, kind);
+            if (response.Coordinators.Count > 0) continue;
 
-            FindCoordinatorRequest Ask(short version) => version > OneCoordinatorVersion
-                ? new() { KeyType = type, CoordinatorKeys = [.. open] }
-                : new() { KeyType = type, Key = first };
+            // Brokers before Kafka 3.0 take one id at a time. These requests don't wait for each other's responses.
+            FindCoordinatorResponse[] others = await Task.WhenAll(some.Skip(1).Select(id => AskAsync([id]))).Stay();
+            for (int i = 0; i < others.Length; i++) Responsibilities.ReadCoordinators(others[i], some[i + 1], routes, kind);
         }
         return routes;
+
+        Task<FindCoordinatorResponse> AskAsync(string[] keys) => SendToAnyAsync<FindCoordinatorResponse>(
+            ApiKey.FindCoordinator,
+            version => version > OneCoordinatorVersion
+                ? new FindCoordinatorRequest { KeyType = type, CoordinatorKeys = [.. keys] }
+                : new FindCoordinatorRequest { KeyType = type, Key = keys[0] },
+            cancellationToken);
     }
+
+    private Task<T> LimitAsync<T>(BrokerNode? broker, Func<CancellationToken, Task<T>> send, CancellationToken cancellationToken) =>
+        Silence is null ? send(cancellationToken) : Silence.WatchAsync(broker, send, cancellationToken);
 
     private async Task<BrokerConnection> ConnectAsync(BrokerNode broker, CancellationToken cancellationToken)
     {
+        if (Silence is not null)
+        {
+            return await Silence.WatchAsync(
+                broker, token => metadata.ConnectAsync(connections, broker.Address, token).AsTask(), cancellationToken, Patience).Stay();
+        }
         if (Patience is not { } patience) return await metadata.ConnectAsync(connections, broker.Address, cancellationToken).Stay();
         using var limit = new CancellationTokenSource(patience, runtime.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);

@@ -26,6 +26,14 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
         return new AdminClient(calls.With(impatient), impatient);
     }
 
+    public IAdminClient WithSilenceLimit(TimeSpan limit, TimeProvider? time)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, TimeSpan.FromMilliseconds(int.MaxValue));
+        AdminRequests limited = requests.WithSilenceLimit(limit, time);
+        return new AdminClient(calls.With(limited), limited);
+    }
+
     public IAdminClient Through(BrokerDescription broker)
     {
         ArgumentNullException.ThrowIfNull(broker);

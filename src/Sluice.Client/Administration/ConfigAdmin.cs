@@ -106,7 +106,7 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
             cancellationToken);
     }
 
-    /// <summary>Sends what is for single brokers to these, and everything else in one request.</summary>
+    /// <summary>Sends what is for single brokers to these, and everything else in portions to any broker.</summary>
     private async Task<IEnumerable<TResult>> SendAsync<TResponse, TResult>(
         ApiKey key,
         IReadOnlyList<ConfigTarget> targets,
@@ -121,9 +121,9 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
         ILookup<int?, ConfigTarget> byBroker =
             targets.ToLookup(target => isStored && target.Type == ConfigTargetType.Broker ? null : target.BrokerId);
         var results = new List<TResult>();
-        if (byBroker.Contains(null))
+        foreach (ConfigTarget[] portion in byBroker[null].Chunk(AdminRequests.ItemsPerRequest))
         {
-            TResponse response = await requests.SendToControllerAsync<TResponse>(key, write(byBroker[null]), cancellationToken).Stay();
+            TResponse response = await requests.SendToControllerAsync<TResponse>(key, write(portion), cancellationToken).Stay();
             results.AddRange(read(response));
         }
         int[] brokers = [.. byBroker.Where(static one => one.Key is not null).Select(static one => one.Key!.Value)];

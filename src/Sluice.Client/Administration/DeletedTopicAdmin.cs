@@ -91,11 +91,9 @@ internal sealed class DeletedTopicAdmin(AdminCalls calls, AdminRequests requests
     private async Task<bool> IsKnownToAllAsync(string topic, CancellationToken token)
     {
         var request = new MetadataRequest { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false };
-        foreach (BrokerNode broker in Responsibilities.ReadBrokers(await requests.FindTopicsAsync([], token).Stay()).Values)
-        {
-            MetadataResponse response = await requests.SendAsync<MetadataResponse>(broker, ApiKey.Metadata, request, token).Stay();
-            if (response.Topics is not [{ ErrorCode: 0 }]) return false;
-        }
-        return true;
+        IEnumerable<BrokerNode> brokers = Responsibilities.ReadBrokers(await requests.FindTopicsAsync([], token).Stay()).Values;
+        MetadataResponse[] responses = await Task.WhenAll(
+            brokers.Select(broker => requests.SendAsync<MetadataResponse>(broker, ApiKey.Metadata, request, token))).Stay();
+        return responses.All(static response => response.Topics is [{ ErrorCode: 0 }]);
     }
 }

@@ -1,4 +1,5 @@
 using Sluice.Protocol.Messages;
+using BrokerGroups = Sluice.AdminResult<int, System.Collections.Generic.IReadOnlyList<Sluice.GroupListing>>;
 
 namespace Sluice.Administration;
 
@@ -9,6 +10,35 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
         async Task<IReadOnlyList<GroupListing>> (token) =>
             [.. (await ListAsync([], token).Stay()).OrderBy(static group => group.Id, StringComparer.Ordinal)],
         cancellationToken);
+
+    public async Task<IReadOnlyList<BrokerGroups>> ListGroupsByBrokerAsync(CancellationToken cancellationToken)
+    {
+        BrokerGroups[] last = [];
+        try
+        {
+            return await calls.RunAsync(AskAllAsync, cancellationToken).Stay();
+        }
+        catch (KafkaException) when (last.Any(static broker => broker.IsSuccess))
+        {
+            return last;
+        }
+
+        // Each attempt asks all brokers, because the groups of one that has failed move to the others.
+        async Task<BrokerGroups[]> AskAllAsync(CancellationToken token)
+        {
+            var routes = new Routes<int>();
+            foreach (BrokerNode broker in (await requests.FindBrokersAsync(token).Stay()).Values) routes.Add(broker.Id, broker);
+            IEnumerable<BrokerGroups> results = await routes.SendAsync<BrokerGroups>(
+                async (broker, _) => [new BrokerGroups(broker.Id, [.. await ListAsync(broker, [], token).Stay()])],
+                static (broker, error) => new BrokerGroups(broker, null, error),
+                token).Stay();
+
+            // An attempt that was cut short knows less than the one before.
+            if (last.Length == 0 || !token.IsCancellationRequested) last = [.. results.OrderBy(static broker => broker.Item)];
+            foreach (BrokerGroups broker in last) broker.Error.ThrowIfAny();
+            return last;
+        }
+    }
 
     public Task<IReadOnlyList<GroupListing>> FindGroupsAsync(IEnumerable<GroupState> states, CancellationToken cancellationToken)
     {

@@ -7,8 +7,10 @@ namespace Sluice.Administration;
 /// <summary>The committed offsets of groups.</summary>
 internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
 {
+    /// <summary>Fewer than other items, because a group can have thousands of offsets.</summary>
+    public const int GroupsPerRequest = 100;
+
     private const short LastVersionWithNames = 9; // of OffsetFetch and OffsetCommit; then come identifiers of topics
-    private const int GroupsPerRequest = 100;
 
     public Task<IReadOnlyList<TopicPartitionOffset>> ListGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition>? wanted, bool stable, CancellationToken cancellationToken)
@@ -34,7 +36,8 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
             return await coordinators.SendAsync<OffsetsResult>(
                 (coordinator, some) => FetchManyAsync(coordinator, some, token),
                 static (group, error) => new OffsetsResult(group, null, error),
-                token).Stay();
+                token,
+                GroupsPerRequest).Stay();
         }
     }
 
@@ -130,32 +133,27 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
         return ReadOffsets(group, response);
     }
 
-    /// <summary>Brokers before Kafka 3.0 take only one group in a request.</summary>
+    /// <summary>Brokers before Kafka 3.0 take only one group in a request. Those requests don't wait for each other.</summary>
     private async Task<IEnumerable<OffsetsResult>> FetchManyAsync(
         BrokerNode coordinator, IReadOnlyList<string> groups, CancellationToken cancellationToken)
     {
-        List<OffsetsResult> results = [];
-        while (results.Count < groups.Count)
+        OffsetFetchRequest request = new();
+        var response = await requests.SendAsync<OffsetFetchResponse>(
+            coordinator, ApiKey.OffsetFetch, version => request = OffsetFetches.CreateForGroups(groups, version), cancellationToken,
+            LastVersionWithNames).Stay();
+        if (request.Groups.Count <= 1)
         {
-            OffsetFetchRequest request = new();
-            var response = await requests.SendAsync<OffsetFetchResponse>(
-                coordinator, ApiKey.OffsetFetch, version => request = Write(version), cancellationToken, LastVersionWithNames).Stay();
-            if (request.Groups.Count <= 1)
-            {
-                results.Add(Read(groups[results.Count], response));
-                continue;
-            }
-            foreach (string group in request.Groups.Select(static one => one.GroupId))
-            {
-                OffsetFetchResponseGroup found = response.Groups.Find(one => one.GroupId == group)
-                    ?? throw AdminErrors.IncompleteResponse(nameof(ApiKey.OffsetFetch));
-                results.Add(Read(group, new OffsetFetchResponse { Groups = [found] }));
-            }
+            var others = await Task.WhenAll(groups.Skip(1).Select(group => FetchManyAsync(coordinator, [group], cancellationToken))).Stay();
+            return [Read(groups[0], response), .. others.SelectMany(static one => one)];
+        }
+        List<OffsetsResult> results = [];
+        foreach (string group in groups)
+        {
+            OffsetFetchResponseGroup found = response.Groups.Find(one => one.GroupId == group)
+                ?? throw AdminErrors.IncompleteResponse(nameof(ApiKey.OffsetFetch));
+            results.Add(Read(group, new OffsetFetchResponse { Groups = [found] }));
         }
         return results;
-
-        OffsetFetchRequest Write(short version) =>
-            OffsetFetches.CreateForGroups([.. groups.Skip(results.Count).Take(GroupsPerRequest)], version);
 
         static OffsetsResult Read(string group, OffsetFetchResponse response)
         {

@@ -14,25 +14,29 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
             brokers = running.Keys.Order();
         }
         var request = new DescribeLogDirsRequest { Topics = null, IncludeTiered = true, IncludeTraffic = true };
-        return await calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, token), cancellationToken).Stay();
+        return await calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, null, token), cancellationToken).Stay();
     }
 
     public Task<IReadOnlyList<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeReplicaLogDirectoriesAsync(
         IEnumerable<int> brokers, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken)
     {
+        // Of many partitions, each broker has only a small part, and it would refuse a request that names all of a large cluster.
+        HashSet<TopicPartition> wanted = [.. partitions];
+        bool asksForAll = wanted.Count > AdminRequests.ItemsPerRequest;
         var request = new DescribeLogDirsRequest
         {
             IncludeTiered = true,
             IncludeTraffic = true,
-            Topics =
+            Topics = asksForAll ? null :
             [
-                .. partitions.Distinct().GroupBy(static one => one.Topic).Select(static topic => new DescribeLogDirsRequestTopic
+                .. wanted.GroupBy(static one => one.Topic).Select(static topic => new DescribeLogDirsRequestTopic
                 {
                     Topic = topic.Key, Partitions = [.. topic.Select(static one => one.Partition)],
                 }),
             ],
         };
-        return calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, token), cancellationToken);
+        return calls.RunForEachAsync(
+            brokers, (open, token) => DescribeAsync(open, request, asksForAll ? wanted : null, token), cancellationToken);
     }
 
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterReplicaLogDirectoriesAsync(
@@ -73,7 +77,7 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
     }
 
     private async Task<IEnumerable<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeAsync(
-        IReadOnlyList<int> brokers, DescribeLogDirsRequest request, CancellationToken cancellationToken)
+        IReadOnlyList<int> brokers, DescribeLogDirsRequest request, HashSet<TopicPartition>? only, CancellationToken cancellationToken)
     {
         Routes<int> routes = await requests.FindBrokersAsync(brokers, cancellationToken).Stay();
         return await routes.SendAsync(
@@ -81,6 +85,11 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
             {
                 var response = await requests.SendAsync<DescribeLogDirsResponse>(node, ApiKey.DescribeLogDirs, request, cancellationToken)
                     .Stay();
+                if (only is not null)
+                {
+                    foreach (var topic in response.Results.SelectMany(static directory => directory.Topics))
+                        topic.Partitions.RemoveAll(one => !only.Contains(new TopicPartition(topic.Name, one.PartitionIndex)));
+                }
                 return
                 [
                     new AdminResult<int, IReadOnlyList<LogDirectoryDescription>>(

@@ -27,7 +27,9 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
                    select new AdminResult<TopicPartition, PartitionOffset>(
                        partition,
                        new PartitionOffset(one.Offset < 0 ? Offset.Unset : one.Offset, ProtocolTimes.Read(one.Timestamp), one.LeaderEpoch),
-                       FindError($"find an offset of {partition}", one.ErrorCode, one.Offset));
+                       one is { ErrorCode: 0, Offset: >= 0 }
+                           ? null
+                           : FindError($"find an offset of {partition}", one.ErrorCode, one.Offset));
         }
 
         // Every partition has a start and an end, and callers count on that.

@@ -6,6 +6,9 @@ namespace Sluice.Administration;
 /// <summary>Reads from responses which broker is responsible for what.</summary>
 internal static class Responsibilities
 {
+    private static readonly Comparer<MetadataResponsePartition> ByIndex =
+        Comparer<MetadataResponsePartition>.Create(static (one, other) => one.PartitionIndex.CompareTo(other.PartitionIndex));
+
     /// <summary>Returns the leaders of partitions.</summary>
     public static Routes<TopicPartition> ReadLeaders(MetadataResponse response, IEnumerable<TopicPartition> partitions)
     {
@@ -13,6 +16,8 @@ internal static class Responsibilities
         Dictionary<int, BrokerNode> brokers = ReadBrokers(response);
         Dictionary<string, MetadataResponseTopic> topics = response.Topics.Where(static topic => topic.Name is not null)
             .ToDictionary(static topic => topic.Name!, StringComparer.Ordinal);
+        foreach (MetadataResponseTopic topic in topics.Values) topic.Partitions.Sort(ByIndex);
+        var sought = new MetadataResponsePartition();
         foreach (TopicPartition partition in partitions)
         {
             MetadataResponseTopic? topic = topics.GetValueOrDefault(partition.Topic);
@@ -23,9 +28,10 @@ internal static class Responsibilities
                 routes.Fail(partition, AdminErrors.OfBroker($"find the topic \"{partition.Topic}\"", code)!);
                 continue;
             }
-            MetadataResponsePartition? found = topic.Partitions.Find(one => one.PartitionIndex == partition.Partition);
-            if (found is null) routes.Fail(partition, AdminErrors.UnknownPartition(partition, topic.Partitions.Count));
-            else if (brokers.TryGetValue(found.LeaderId, out BrokerNode leader)) routes.Add(partition, leader);
+            sought.PartitionIndex = partition.Partition;
+            int found = topic.Partitions.BinarySearch(sought, ByIndex);
+            if (found < 0) routes.Fail(partition, AdminErrors.UnknownPartition(partition, topic.Partitions.Count));
+            else if (brokers.TryGetValue(topic.Partitions[found].LeaderId, out BrokerNode leader)) routes.Add(partition, leader);
             else routes.Fail(partition, AdminErrors.NoLeader(partition));
         }
         return routes;

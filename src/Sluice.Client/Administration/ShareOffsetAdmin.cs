@@ -1,5 +1,6 @@
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
+using StartsResult = Sluice.AdminResult<string, System.Collections.Generic.IReadOnlyList<Sluice.ShareGroupOffset>>;
 
 namespace Sluice.Administration;
 
@@ -14,6 +15,42 @@ internal sealed class ShareOffsetAdmin(AdminCalls calls, AdminRequests requests)
                 group,
                 await SendAsync<DescribeShareGroupOffsetsResponse>(group, ApiKey.DescribeShareGroupOffsets, _ => request, token).Stay()),
             cancellationToken);
+    }
+
+    public Task<IReadOnlyList<StartsResult>> ListOffsetsOfShareGroupsAsync(IEnumerable<string> groups, CancellationToken cancellationToken)
+    {
+        return calls.RunForEachAsync(groups, AskAllAsync, cancellationToken);
+
+        async Task<IEnumerable<StartsResult>> AskAllAsync(IReadOnlyList<string> open, CancellationToken token)
+        {
+            Routes<string> coordinators = await requests.FindCoordinatorsAsync(open, token).Stay();
+            return await coordinators.SendAsync(
+                (coordinator, some) => AskAsync(coordinator, some, token),
+                static (group, error) => new StartsResult(group, null, error),
+                token,
+                GroupOffsetAdmin.GroupsPerRequest).Stay();
+        }
+
+        async Task<IEnumerable<StartsResult>> AskAsync(BrokerNode coordinator, IReadOnlyList<string> some, CancellationToken token)
+        {
+            var request = new DescribeShareGroupOffsetsRequest();
+            foreach (string group in some) request.Groups.Add(new() { GroupId = group, Topics = null });
+            var response = await requests.SendAsync<DescribeShareGroupOffsetsResponse>(
+                coordinator, ApiKey.DescribeShareGroupOffsets, request, token).Stay();
+            return some.Select(group => TryRead(group, response));
+        }
+
+        static StartsResult TryRead(string group, DescribeShareGroupOffsetsResponse response)
+        {
+            try
+            {
+                return new StartsResult(group, Read(group, response));
+            }
+            catch (KafkaException failure)
+            {
+                return new StartsResult(group, null, failure.Error);
+            }
+        }
     }
 
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterShareGroupOffsetsAsync(

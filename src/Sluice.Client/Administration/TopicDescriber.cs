@@ -10,7 +10,11 @@ internal sealed class TopicDescriber(AdminRequests requests)
     {
         try
         {
-            return await DescribePagesAsync(names, cancellationToken).Stay();
+            // The request for each page repeats its names.
+            List<AdminResult<string, TopicDescription>> topics = [];
+            foreach (string[] some in names.Chunk(AdminRequests.ItemsPerRequest))
+                topics.AddRange(await DescribePagesAsync(some, cancellationToken).Stay());
+            return topics;
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
         {

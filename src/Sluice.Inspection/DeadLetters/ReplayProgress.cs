@@ -27,18 +27,36 @@ public sealed record ReplayProgress(TopicPartition Partition, long Start, long N
     public static async Task<ReplayProgress[]> ReadAsync(IAdminClient admin, TopicDescription topic, CancellationToken stop)
     {
         TopicPartition[] partitions = [.. topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.Id)).Order()];
-        var noted = (await admin.ListGroupOffsetsAsync(GroupOf(topic.Name), partitions, stop)).ToLookup(static one => one.TopicPartition);
+        var noted = await admin.ListGroupOffsetsAsync(GroupOf(topic.Name), partitions, stop);
         Dictionary<TopicPartition, long> starts = await FindAsync(OffsetSpec.Earliest), ends = await FindAsync(OffsetSpec.Latest);
-        return
-        [
-            .. from partition in partitions
-               let untouched = new ReplayProgress(partition, starts[partition], starts[partition], ends[partition], [])
-               select noted[partition].Aggregate(untouched, static (progress, committed) => progress.After(committed)),
-        ];
+        return Combine(partitions, noted, starts, ends);
 
         async Task<Dictionary<TopicPartition, long>> FindAsync(OffsetSpec at) =>
             (await admin.ListOffsetsAsync(partitions, at, IsolationLevel.ReadCommitted, stop))
             .ToDictionary(static result => result.Item, static result => result.EnsureSuccess().Offset.Value);
+    }
+
+    /// <summary>Reads many topics with each request. Leaves out those of which anything can't be read.</summary>
+    internal static async Task<Dictionary<string, ReplayProgress[]>> ReadAllAsync(IAdminClient admin, IEnumerable<TopicDescription> topics)
+    {
+        ILookup<string, TopicPartition> byTopic = (
+            from topic in topics
+            where topic.Partitions.All(static partition => partition.Leader is not null)
+            from partition in topic.Partitions
+            select new TopicPartition(topic.Name, partition.Id)).ToLookup(static partition => partition.Topic);
+        var groups = await admin.ListOffsetsOfGroupsAsync(byTopic.Select(static topic => GroupOf(topic.Key)));
+        Dictionary<TopicPartition, long> starts = await FindAsync(OffsetSpec.Earliest), ends = await FindAsync(OffsetSpec.Latest);
+        Dictionary<string, ReplayProgress[]> found = [];
+        foreach (var (partitions, group) in byTopic.Zip(groups))
+        {
+            if (group.IsSuccess && partitions.All(starts.ContainsKey) && partitions.All(ends.ContainsKey))
+                found[partitions.Key] = Combine(partitions, group.Value, starts, ends);
+        }
+        return found;
+
+        async Task<Dictionary<TopicPartition, long>> FindAsync(OffsetSpec at) =>
+            (await admin.ListOffsetsAsync(byTopic.SelectMany(static all => all), at, IsolationLevel.ReadCommitted))
+            .Where(static result => result.IsSuccess).ToDictionary(static one => one.Item, static one => one.Value!.Offset.Value);
     }
 
     public bool IsReplayed(long offset) => offset < Next || Sent.Contains(offset);
@@ -59,6 +77,19 @@ public sealed record ReplayProgress(TopicPartition Partition, long Start, long N
     /// <summary>Returns what to commit. The mark says who has done so.</summary>
     public TopicPartitionOffset ToOffset(string mark) =>
         new(Partition.Topic, Partition.Partition, Next, -1, Sent.Count == 0 ? mark : $"{mark}{SentLabel}{string.Join(',', Sent)}");
+
+    private static ReplayProgress[] Combine(
+        IEnumerable<TopicPartition> partitions, IEnumerable<TopicPartitionOffset> offsets, Dictionary<TopicPartition, long> starts,
+        Dictionary<TopicPartition, long> ends)
+    {
+        var noted = offsets.ToLookup(static one => one.TopicPartition);
+        return
+        [
+            .. from partition in partitions
+               let untouched = new ReplayProgress(partition, starts[partition], starts[partition], ends[partition], [])
+               select noted[partition].Aggregate(untouched, static (progress, committed) => progress.After(committed)),
+        ];
+    }
 
     /// <summary>An offset beyond the end is that of records which are lost, and says nothing about those that are there now.</summary>
     private ReplayProgress After(TopicPartitionOffset committed)

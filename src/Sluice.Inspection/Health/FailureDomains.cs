@@ -35,9 +35,23 @@ internal sealed class FailureDomains
     {
         int spare = members.Count - needed;
         if (spare < 1) return new CriticalFailure(members, Racks: []);
-        if (!SpansRacks) return null;
+        if (!SpansRacks || !SharesRack(members)) return null;
         IGrouping<string, int>[] crowded = [.. members.Where(KnowsRackOf).GroupBy(id => _racks[id]).Where(rack => rack.Count() > spare)];
         if (crowded.Length == 0) return null;
         return new CriticalFailure([.. crowded.SelectMany(static rack => rack)], [.. crowded.Select(static rack => rack.Key)]);
+    }
+
+    /// <summary>This runs for each partition of a cluster, so it allocates nothing.</summary>
+    private bool SharesRack(IReadOnlyList<int> members)
+    {
+        for (int i = 1; i < members.Count; i++)
+        {
+            if (!_racks.TryGetValue(members[i], out string? rack)) continue;
+            for (int other = 0; other < i; other++)
+            {
+                if (_racks.TryGetValue(members[other], out string? itsRack) && itsRack == rack) return true;
+            }
+        }
+        return false;
     }
 }

@@ -53,11 +53,15 @@ internal static class HealthJudge
             orderby finding.IsProblem descending, finding.Node == report.Key descending, report.Key
             group finding by (finding.Kind, finding.Node) into alike
             select alike.First();
-        return merged.Select(Adopt)
+        List<HealthFinding> sorted = merged.Select(Adopt)
             .OrderByDescending(static finding => finding.Severity)
             .ThenBy(static finding => finding.Nodes[0])
             .ThenBy(static finding => finding.Kind, StringComparer.Ordinal)
-            .Take(MostNodeFindings);
+            .ToList();
+        if (sorted.Count <= MostNodeFindings) return sorted;
+        HealthFinding last = sorted[MostNodeFindings - 1];
+        string rest = $"Further findings about nodes are left out: {sorted.Count - MostNodeFindings}.";
+        return [.. sorted.Take(MostNodeFindings - 1), last with { Cause = $"{last.Cause} {rest}" }];
 
         HealthFinding Adopt(ReportedFinding finding) =>
             new(finding.Kind, Weigh(finding), HealthArea.Nodes, finding.Cause, finding.Effect, finding.Remedy) { Nodes = [finding.Node] };

@@ -21,6 +21,12 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
     /// <summary>How many brokers get their turn within the time of a step, if none responds.</summary>
     private const int Hedges = 4;
 
+    /// <summary>So many brokers at most are asked for the quorum. Each passes the request on to the active controller.</summary>
+    private const int MostMessengers = 8;
+
+    /// <summary>The limit is meant for so many brokers, and is granted again for each further such number.</summary>
+    private const int BrokersPerLimit = 40;
+
     /// <summary>So many topics are described a second time. All topics may be suspect at once.</summary>
     private const int MostSuspects = 200;
 
@@ -29,6 +35,7 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
 
     private readonly long _start = time.GetTimestamp();
     private readonly ConcurrentDictionary<string, Error?> _unread = new();
+    private TimeSpan _extension;
 
     /// <summary>What could not be read, such as "the topics", with the error. That is null if the time has run out.</summary>
     public IReadOnlyDictionary<string, Error?> Unread => _unread;
@@ -36,7 +43,12 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
     /// <summary>If the user is known to lack Describe on the cluster, the result of all that needs it. Brokers log each denial.</summary>
     public Error? ClusterDenial { get; init; }
 
-    private TimeSpan StepLimit => TimeSpan.FromTicks(Math.Max(0, (limit - time.GetElapsedTime(_start)).Ticks) / 2);
+    /// <summary>True if the user has chosen the limit. Otherwise a large cluster gets more time, because it has more to tell.</summary>
+    public bool IsLimitFixed { get; init; }
+
+    public TimeSpan TimeLeft => limit + _extension - time.GetElapsedTime(_start);
+
+    private TimeSpan StepLimit => TimeSpan.FromTicks(Math.Max(0, TimeLeft.Ticks) / 2);
 
     /// <summary>Returns null if no broker lists the brokers.</summary>
     public async Task<HealthSnapshot?> ReadAsync(CancellationToken stop) =>
@@ -48,6 +60,7 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
     /// <param name="stop">Cancels the requests.</param>
     public async Task<HealthSnapshot> ReadAsync(ClusterDescription cluster, CancellationToken stop)
     {
+        if (!IsLimitFixed) _extension = limit * ((cluster.Brokers.Count - 1) / BrokersPerLimit);
         TimeSpan patience = StepLimit;
         Task<BrokerReport?>[] asking =
         [
@@ -58,10 +71,10 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
 
         if (ClusterDenial is not null) _unread[QuorumPart] = ClusterDenial;
 
-        // Each broker gets its turn, because it isn't known yet which of them hang.
+        // Several brokers get their turn, because it isn't known yet which of them hang.
         Task<QuorumReport?> askingQuorum = ClusterDenial is not null
             ? Task.FromResult<QuorumReport?>(null)
-            : TryAsync(QuorumPart, ListQuorumAttempts(asking), Math.Max(asking.Length + 1, Hedges), stop);
+            : TryAsync(QuorumPart, ListQuorumAttempts(asking), Math.Clamp(asking.Length + 1, Hedges, MostMessengers + 1), stop);
         await Task.WhenAll([.. asking, (Task)askingQuorum]);
 
         BrokerReport[] reports = BrokerReport.SortByTrust((await Task.WhenAll(asking)).OfType<BrokerReport>());
@@ -97,12 +110,18 @@ internal sealed class HealthReader(IAdminClient admin, IAdminClient controllers,
     /// <summary>Only a broker that has responded is asked. If none has, the bootstrap servers may still work.</summary>
     private IEnumerable<Func<CancellationToken, Task<QuorumReport?>>> ListQuorumAttempts(Task<BrokerReport?>[] asking)
     {
-        foreach (Task<BrokerReport?> broker in asking)
-        {
-            yield return async token =>
-                await broker.WaitAsync(token) is { } report ? await AskAsync(controllers.Through(report.Broker), token) : null;
-        }
+        int brokersPerTurn = Math.Max(1, (asking.Length + MostMessengers - 1) / MostMessengers);
+        foreach (Task<BrokerReport?>[] candidates in asking.Chunk(brokersPerTurn)) yield return token => AskFirstAsync(candidates, token);
         yield return token => AskAsync(controllers, token);
+
+        async Task<QuorumReport?> AskFirstAsync(Task<BrokerReport?>[] candidates, CancellationToken token)
+        {
+            await foreach (Task<BrokerReport?> broker in Task.WhenEach(candidates).WithCancellation(token))
+            {
+                if (await broker is { } report) return await AskAsync(controllers.Through(report.Broker), token);
+            }
+            return null;
+        }
 
         async Task<QuorumReport?> AskAsync(IAdminClient messenger, CancellationToken token)
         {

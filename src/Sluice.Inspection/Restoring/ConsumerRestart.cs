@@ -21,9 +21,8 @@ internal static class ConsumerRestart
                select listed.Id,
         ];
         Dictionary<string, int> sizes = [];
-        foreach (GroupDescription group in await DescribeAsync(calls, ids))
+        foreach (GroupDescription group in await FindReadersAsync(calls, await DescribeAsync(calls, ids), topic, stagingName))
         {
-            if (group.Members.Count == 0 || !await MayReadAsync(calls, group, topic, stagingName)) continue;
             var results = await calls.Admin.RemoveGroupMembersAsync(group.Id, group.Members, calls.Cancellation);
             foreach (AdminResult<string> result in results.Where(static one => one.Error?.Code != ErrorCode.UnknownMemberId))
                 result.EnsureSuccess();
@@ -49,11 +48,21 @@ internal static class ConsumerRestart
     }
 
     /// <summary>A group that rebalances doesn't show what its members own, and a streams group shows only tasks.</summary>
-    private static async Task<bool> MayReadAsync(RestoreCalls calls, GroupDescription group, string topic, string stagingName)
+    private static async Task<IEnumerable<GroupDescription>> FindReadersAsync(
+        RestoreCalls calls, GroupDescription[] groups, string topic, string stagingName)
     {
-        if (group.Members.SelectMany(static member => member.Partitions).Any(partition => partition.Topic == topic)) return true;
-        if (group is { State: GroupState.Stable, Kind: not GroupKind.Streams }) return false;
-        var offsets = await calls.Admin.ListGroupOffsetsAsync(group.Id, cancellationToken: calls.Cancellation);
-        return offsets.Any(offset => offset.Topic == topic || offset.Topic == stagingName);
+        HashSet<string> readers = [];
+        List<string> unclear = [];
+        foreach (GroupDescription group in groups.Where(static group => group.Members.Count > 0))
+        {
+            bool ownsPartition = group.Members.SelectMany(static member => member.Partitions).Any(partition => partition.Topic == topic);
+            if (ownsPartition) readers.Add(group.Id);
+            else if (group is not { State: GroupState.Stable, Kind: not GroupKind.Streams }) unclear.Add(group.Id);
+        }
+        foreach (var group in await calls.Admin.ListOffsetsOfGroupsAsync(unclear, calls.Cancellation))
+        {
+            if (group.EnsureSuccess().Any(offset => offset.Topic == topic || offset.Topic == stagingName)) readers.Add(group.Item);
+        }
+        return groups.Where(group => readers.Contains(group.Id));
     }
 }

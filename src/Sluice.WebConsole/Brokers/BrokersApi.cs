@@ -1,3 +1,4 @@
+using Sluice.Inspection;
 using Sluice.WebConsole.Watching;
 
 namespace Sluice.WebConsole.Brokers;
@@ -27,18 +28,7 @@ internal static class BrokersApi
     private static async Task<BrokerList> ListAsync(Call call)
     {
         ClusterSnapshot snapshot = await call.Watch.GetAsync(call.Cancellation);
-        var rows = snapshot.Cluster.Brokers.ToDictionary(static broker => broker.Id, broker => ToRow(snapshot, broker));
-        foreach (PartitionDescription partition in snapshot.Topics.Values.SelectMany(static topic => topic.Description.Partitions))
-        {
-            foreach (int replica in partition.Replicas)
-            {
-                if (!rows.TryGetValue(replica, out BrokerRow? row)) continue;
-                row.Replicas++;
-                if (partition.Leader == replica) row.Leaders++;
-                if (!partition.InSync.Contains(replica)) row.OutOfSync++;
-            }
-        }
-        return new BrokerList([.. rows.Values], snapshot.Freshness);
+        return new BrokerList([.. snapshot.Cluster.Brokers.Select(broker => ToRow(snapshot, broker))], snapshot.Freshness);
     }
 
     private static async Task<BrokerList> DescribeAsync(Call call)
@@ -51,8 +41,12 @@ internal static class BrokersApi
     private static BrokerRow ToRow(ClusterSnapshot snapshot, BrokerDescription broker)
     {
         BrokerStorage? storage = snapshot.Storage.FirstOrDefault(one => one.Broker == broker.Id && !broker.IsFenced);
+        ReplicaCounts counts = snapshot.Replicas.GetValueOrDefault(broker.Id);
         return new BrokerRow(broker.Id, FormatAddress(broker.Host, broker.Port), broker.Rack, broker.IsFenced)
         {
+            Replicas = counts.Replicas,
+            Leaders = counts.Leaders,
+            OutOfSync = counts.OutOfSync,
             UsedBytes = storage?.UsedBytes,
             FreeBytes = storage?.FreeBytes,
             TotalBytes = storage?.TotalBytes,

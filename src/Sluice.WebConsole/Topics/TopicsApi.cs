@@ -58,6 +58,7 @@ internal static class TopicsApi
                orderby one.InTopic(name).Positions.Sum(static position => position.Lag) descending
                select one.Listing,
         ];
+        if (snapshot.LacksGroups || !snapshot.IsRead) reading.Note("all groups", "Further ones may read this topic.");
         var groupReader = new GroupReader(reading, snapshot, call.Watch.Ends);
         WatchedGroup[] groups = [.. (await groupReader.ReadAsync([.. readers.Take(MostGroups)])).Values.Select(one => one.InTopic(name))];
         var topics = new TopicReader(reading, [description]);

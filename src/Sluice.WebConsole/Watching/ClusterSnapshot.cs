@@ -21,6 +21,11 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
 
     public IReadOnlyDictionary<string, WatchedGroup> Groups { get; init; } = new Dictionary<string, WatchedGroup>();
 
+    /// <summary>True if a group, or its offsets, could not be read. Then a topic may have readers that are not known.</summary>
+    public bool LacksGroups { get; init; }
+
+    public IReadOnlyDictionary<int, ReplicaCounts> Replicas { get; init; } = new Dictionary<int, ReplicaCounts>();
+
     /// <summary>Sorted by name.</summary>
     public IReadOnlyList<TopicRow> TopicRows { get; private init; } = [];
 

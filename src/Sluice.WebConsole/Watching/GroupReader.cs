@@ -1,47 +1,45 @@
 using Sluice.Inspection;
+using Sluice.Inspection.Groups;
 
 namespace Sluice.WebConsole.Watching;
 
 /// <summary>Reads groups, many in each request, and finds out how far they are behind.</summary>
 internal sealed class GroupReader(Reading reading, ClusterSnapshot before, EndOffsetHistory ends)
 {
-    private const int GroupsPerRequest = 100;
-    private const int ShareGroupsAtOnce = 16;
     private const int FewestLookups = 8;
     private const int MostLookups = 100;
 
-    public async Task<Dictionary<string, WatchedGroup>> ReadAllAsync()
+    /// <summary>True if a group, or its offsets, could not be read.</summary>
+    public bool HasGaps { get; private set; }
+
+    public async Task<Dictionary<string, WatchedGroup>> ReadAllAsync(TopicReader topics)
     {
-        // The list needs all brokers. Without it, the known groups stay, but without figures.
-        IReadOnlyList<GroupListing>? listed = await reading.TryAsync("the groups", reading.Admin.ListGroupsAsync);
-        return listed is null && !reading.LacksMemory
-            ? before.Groups.ToDictionary(static one => one.Key, static one => new WatchedGroup(one.Value.Listing, null, []))
-            : await ReadAsync(listed ?? []);
+        GroupCensus? census = await reading.TryAsync("the groups", GroupCensus.ReadAsync(reading.Admin, reading.Cancellation));
+        string? gap = census?.Gap ?? GroupCensus.FindCoordinatorGap(topics.Topics.GetValueOrDefault(GroupCensus.OffsetsTopic)?.Description);
+        if (gap is not null) reading.Note("all groups", gap);
+        Dictionary<string, WatchedGroup> groups = await ReadAsync(census?.Groups ?? []);
+        if (census is not null && gap is null) return groups;
+
+        // Known groups that an incomplete list lacks stay, but without figures.
+        HasGaps = true;
+        if (reading.LacksMemory) return groups;
+        foreach ((string id, WatchedGroup known) in before.Groups) groups.TryAdd(id, new WatchedGroup(known.Listing, null, []));
+        return groups;
     }
 
     public async Task<Dictionary<string, WatchedGroup>> ReadAsync(IReadOnlyList<GroupListing> listed)
     {
-        Dictionary<string, WatchedGroup> groups = listed.ToDictionary(
-            static one => one.Id, static one => new WatchedGroup(one, one.State == GroupState.Empty ? 0 : null, []));
-        foreach (GroupListing[] portion in listed.Chunk(GroupsPerRequest))
+        Dictionary<string, WatchedGroup> groups = [];
+        foreach (GroupStanding group in await GroupStanding.ReadAsync(reading.Admin, listed, reading.Cancellation))
         {
-            IEnumerable<string> committing = from one in portion where one.Kind != GroupKind.Share select one.Id;
-            IEnumerable<string> active = from one in portion where one.State != GroupState.Empty select one.Id;
-            bool responds = await reading.TryEachAsync(
-                "the offsets of all groups",
-                limit => reading.Admin.ListOffsetsOfGroupsAsync(committing, limit),
-                (id, offsets) => groups[id] = WatchedGroup.Create(groups[id].Listing, groups[id].Members, offsets));
-            responds = responds && await reading.TryEachAsync(
-                "the members of all groups",
-                limit => reading.Admin.DescribeGroupsAsync(active, limit),
-                (id, found) => groups[id] = groups[id].WithMembers(found.Members));
-            if (!responds) break;
-        }
-        foreach (GroupListing[] portion in listed.Where(static one => one.Kind == GroupKind.Share).Chunk(ShareGroupsAtOnce))
-        {
-            WatchedGroup?[] found = await Task.WhenAll(portion.Select(one => ReadStartsAsync(groups[one.Id])));
-            foreach (WatchedGroup one in found.OfType<WatchedGroup>()) groups[one.Listing.Id] = one;
-            if (reading.LacksMemory || Array.TrueForAll(found, static one => one is null)) break;
+            HasGaps |= group.HasGap;
+            if (group.Error is { } error) reading.Note($"the {(group.Members is null ? "members" : "offsets")} of all groups", error);
+            if (group.Starts?.FirstOrDefault(static start => start.Error is not null)?.Error is { } ofStart)
+                reading.Note("all start offsets", ofStart.Reason);
+            WatchedGroup watched = group.Starts is { } starts
+                ? WatchedGroup.Create(group.Listing, group.Members?.Count, starts)
+                : WatchedGroup.Create(group.Listing, group.Members?.Count, group.Committed ?? []);
+            groups[group.Listing.Id] = group is { Starts: null, Members: [_, ..] members } ? watched.WithMembers(members) : watched;
         }
         return groups;
     }
@@ -71,9 +69,6 @@ internal sealed class GroupReader(Reading reading, ClusterSnapshot before, EndOf
         }
     }
 
-    private async Task<WatchedGroup?> ReadStartsAsync(WatchedGroup group) =>
-        await reading.ReadStartsAsync(group.Listing.Id) is { } offsets ? WatchedGroup.Create(group.Listing, group.Members, offsets) : null;
-
     private static long FindOldest(GroupPosition position, TopicReader topics) =>
         Math.Max(position.Committed, topics.GetContents(position.Partition).Start ?? 0);
 
@@ -94,18 +89,17 @@ internal sealed class GroupReader(Reading reading, ClusterSnapshot before, EndOf
         return known?.Offset == oldest;
     }
 
-    private Task<bool> FetchOldestAsync(GroupPosition[] positions, int index, TopicReader topics)
+    private async Task<bool> FetchOldestAsync(GroupPosition[] positions, int index, TopicReader topics)
     {
         TopicPartition partition = positions[index].Partition;
         long offset = FindOldest(positions[index], topics);
-        return reading.TryEachAsync(
-            "the age of all waiting records",
-            limit => reading.Admin.DescribeBatchesAsync(
-                topics.FindLeader(partition)!.Value, [new(partition.Topic, partition.Partition, offset)], maxBytes: 1, limit),
-            (_, found) =>
-            {
-                if (found.Batches is not [{ Time: { } time }, ..]) return;
-                positions[index] = positions[index] with { Oldest = (offset, time.ToUnixTimeMilliseconds()) };
-            });
+        const string What = "the age of all waiting records";
+        var results = await reading.TryAsync(What, limit => reading.Admin.DescribeBatchesAsync(
+            topics.FindLeader(partition)!.Value, [new(partition.Topic, partition.Partition, offset)], maxBytes: 1, limit));
+        if (results is not [var result]) return false;
+        if (result.Error is { } error) reading.Note(What, error);
+        if (result.Value?.Batches is [{ Time: { } time }, ..])
+            positions[index] = positions[index] with { Oldest = (offset, time.ToUnixTimeMilliseconds()) };
+        return !reading.LacksMemory && result.Error is not { IsRetriable: true };
     }
 }

@@ -4,8 +4,8 @@ using Sluice.Inspection.Health;
 namespace Sluice.WebConsole.Watching;
 
 /// <summary>
-/// The calls for one snapshot or page. People look at a cluster most when a broker is down, so each call has a short limit, and what fails
-/// becomes a note.
+/// The calls for one snapshot or page. People look at a cluster most when a broker is down, so the cluster may be silent only briefly,
+/// and what fails becomes a note.
 /// </summary>
 internal sealed class Reading(IAdminClient admin, TimeProvider time, CancellationToken cancellation)
 {
@@ -13,7 +13,10 @@ internal sealed class Reading(IAdminClient admin, TimeProvider time, Cancellatio
 
     private readonly ConcurrentDictionary<string, string> _notes = new();
 
-    public IAdminClient Admin => admin;
+    /// <summary>Its calls take as long as the cluster keeps responding, and a silent broker takes away only its own items.</summary>
+    public IAdminClient Admin { get; } = admin.WithSilenceLimit(TimeSpan.FromSeconds(LimitSeconds), time);
+
+    public CancellationToken Cancellation => cancellation;
 
     /// <summary>True once a response was dropped because of <see cref="ConsoleMemory"/>.</summary>
     public bool LacksMemory => _notes.Values.Contains(ConsoleMemory.Advice);
@@ -28,9 +31,16 @@ internal sealed class Reading(IAdminClient admin, TimeProvider time, Cancellatio
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(LimitSeconds), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+        return await TryAsync(what, read(either.Token));
+    }
+
+    /// <summary>The same without a deadline, for a call of <see cref="Admin"/> that grows with the cluster.</summary>
+    public async Task<T?> TryAsync<T>(string what, Task<T> reading)
+        where T : class
+    {
         try
         {
-            return await read(either.Token);
+            return await reading;
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException)
         {
@@ -58,19 +68,17 @@ internal sealed class Reading(IAdminClient admin, TimeProvider time, Cancellatio
         return snapshot;
     }
 
-    /// <summary>Passes on the items that succeed. Returns false if the whole call fails, or if the memory is used up.</summary>
-    public async Task<bool> TryEachAsync<TItem, TValue>(
+    /// <summary>Passes on the items that <see cref="Admin"/> could read.</summary>
+    public async Task TryEachAsync<TItem, TValue>(
         string what, Func<CancellationToken, Task<IReadOnlyList<AdminResult<TItem, TValue>>>> read, Action<TItem, TValue> take)
         where TValue : class
     {
-        if (await TryAsync(what, read) is not { } results) return false;
+        if (await TryAsync(what, read(cancellation)) is not { } results) return;
         foreach (AdminResult<TItem, TValue> result in results)
         {
             if (result.IsSuccess) take(result.Item, result.Value);
-            else if (ConsoleMemory.IsRefusal(result.Error!)) _notes[what] = ConsoleMemory.Advice;
-            else if (!IsDeleted(result.Error!.Code)) _notes.TryAdd(what, result.Error.Reason);
+            else Note(what, result.Error!);
         }
-        return _notes.GetValueOrDefault(what) != ConsoleMemory.Advice;
     }
 
     /// <summary>Reads the topic or group that a page is about. Returns null if the cluster does not respond.</summary>
@@ -79,6 +87,12 @@ internal sealed class Reading(IAdminClient admin, TimeProvider time, Cancellatio
         where T : class => (await TryAsync(what, describe))?[0].EnsureSuccess();
 
     public void Note(string what, string why) => _notes.TryAdd(what, why);
+
+    /// <summary>Notes why an item is missing, unless it has been deleted meanwhile.</summary>
+    public void Note(string what, Error error)
+    {
+        if (!IsDeleted(error.Code)) NoteFailure(what, error, error.Reason);
+    }
 
     public ProblemException CreateProblem() => new(503, string.Join(" ", ListNotes()));
 
@@ -109,6 +123,6 @@ internal sealed class Reading(IAdminClient admin, TimeProvider time, Cancellatio
         _notes.TryAdd(what, message ?? $"There was no response within {LimitSeconds} seconds.");
     }
 
-    private static bool IsDeleted(ErrorCode code) =>
+    public static bool IsDeleted(ErrorCode code) =>
         code is ErrorCode.UnknownTopicOrPartition or ErrorCode.GroupIdNotFound or ErrorCode.OffsetOutOfRange;
 }

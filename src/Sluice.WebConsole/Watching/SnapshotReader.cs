@@ -40,7 +40,7 @@ internal static class SnapshotReader
         TopicRoles roles = await ReadRolesAsync(reading, cluster, descriptions, before);
         var groupReader = new GroupReader(reading, before, ends);
         var topics = new TopicReader(reading, descriptions);
-        Dictionary<string, WatchedGroup> groups = await groupReader.ReadAllAsync();
+        Dictionary<string, WatchedGroup> groups = await groupReader.ReadAllAsync(topics);
         long now = reading.Now;
         await topics.ReadOffsetsAsync();
         Error? denial = examined.QuorumRefusal is { IsAuthorizationFailure: true } refusal ? refusal : null;
@@ -54,21 +54,21 @@ internal static class SnapshotReader
         ClusterSnapshot after = new ClusterSnapshot(fresh, cluster, health.Continue(before.Health))
         {
             Topics = topics.Topics, Groups = groups, Storage = storage, Rules = examined.CreateRules(), Roles = roles,
-            ClusterDenial = denial,
+            ClusterDenial = denial, LacksGroups = groupReader.HasGaps, Replicas = ReplicaCounts.ByBroker(descriptions),
         }.Summarize(before);
         long items = descriptions.Sum(static topic => topic.Partitions.Count) + groups.Count + consumed.Length;
         long pauseMs = Math.Max(RefreshPause.ChooseMs(reading.Now - start, items), reading.LacksMemory ? RefreshPause.WithoutMemoryMs : 0);
         return after with { Freshness = after.Freshness with { IntervalMs = pauseMs } };
     }
 
-    /// <summary>A broker's settings are large, and name another topic only after a restart. So they are not read each time.</summary>
+    /// <summary>A broker's settings name another topic only after a restart. So they are not read each time.</summary>
     private static async Task<TopicRoles> ReadRolesAsync(
         Reading reading, ClusterDescription cluster, IReadOnlyList<TopicDescription> topics, ClusterSnapshot before)
     {
         bool hasCandidate = topics.Any(topic => topic.Partitions.Count == 1 && !before.Topics.ContainsKey(topic.Name));
         if (!hasCandidate && cluster.Brokers.SequenceEqual(before.Cluster.Brokers)) return before.Roles;
         TopicRoles? read = await reading.TryAsync(
-            "the registry's topic", limit => TopicRoles.ReadAsync(reading.Admin, cluster.Brokers, TopicRoles.Patience, limit));
+            "the registry's topic", TopicRoles.ReadAsync(reading.Admin, cluster.Brokers, TopicRoles.Patience, reading.Cancellation));
         return read is { SchemaTopics.Count: > 0 } ? read : before.Roles;
     }
 }

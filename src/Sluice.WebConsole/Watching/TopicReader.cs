@@ -1,26 +1,36 @@
+using Sluice.Inspection;
+
 namespace Sluice.WebConsole.Watching;
 
-/// <summary>Reads the contents of partitions. Each broker is asked by itself, so that a dead one takes away only its own part.</summary>
+/// <summary>Reads the contents of partitions. All brokers are asked at once, and a dead one takes away only its own part.</summary>
 internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription> descriptions)
 {
-    /// <summary>A broker handles a request in one piece, while producers on the same loop wait.</summary>
-    private const int PartitionsPerRequest = 500;
-
     public Dictionary<string, WatchedTopic> Topics { get; } = descriptions.ToDictionary(
         static topic => topic.Name, static topic => new WatchedTopic(topic, new PartitionContents[topic.Partitions.Count]));
 
-    public Task ReadOffsetsAsync() => Task.WhenAll(
-        from topic in Topics.Values
-        from partition in topic.Description.Partitions
-        where partition.Leader is not null
-        group new TopicPartition(topic.Description.Name, partition.Id) by partition.Leader!.Value into leader
-        select ReadOffsetsAsync(leader.Key, leader));
+    public async Task ReadOffsetsAsync()
+    {
+        TopicPartition[] led = [.. ListPartitions().Where(partition => FindLeader(partition) is not null)];
+        await ListAsync(led, OffsetSpec.Latest, (one, end) => (At(one).End, At(one).Start) = (end, end == 0 ? 0 : null));
+
+        // A partition that has never had a record needs no second question.
+        IEnumerable<TopicPartition> used = led.Where(one => At(one).End > 0);
+        await ListAsync(used, OffsetSpec.Earliest, (one, start) => At(one).Start = Math.Min(start, At(one).End!.Value));
+    }
 
     public async Task<BrokerStorage[]> ReadSizesAsync(IEnumerable<int> brokers, bool isDenied)
     {
-        if (!isDenied) return [.. (await Task.WhenAll(brokers.Distinct().Order().Select(ReadSizesAsync))).OfType<BrokerStorage>()];
-        reading.Note("the sizes", "That needs an ACL that allows Describe on the cluster.");
-        return [];
+        if (isDenied)
+        {
+            reading.Note("the sizes", "That needs an ACL that allows Describe on the cluster.");
+            return [];
+        }
+        List<BrokerStorage> storage = [];
+        await reading.TryEachAsync(
+            "all sizes",
+            stop => reading.Admin.DescribeReplicaLogDirectoriesAsync(brokers.Order(), ListPartitions(), stop),
+            (broker, directories) => storage.Add(TakeSizes(broker, directories)));
+        return [.. storage];
     }
 
     public PartitionContents GetContents(TopicPartition partition) =>
@@ -29,51 +39,36 @@ internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription>
     public int? FindLeader(TopicPartition partition) =>
         Topics.GetValueOrDefault(partition.Topic)?.Description.Partitions.ElementAtOrDefault(partition.Partition)?.Leader;
 
-    private async Task ReadOffsetsAsync(int broker, IEnumerable<TopicPartition> partitions)
-    {
-        foreach (TopicPartition[] portion in partitions.Chunk(PartitionsPerRequest))
-        {
-            // A partition that has never had a record needs no second question.
-            if (!await ListAsync(portion, OffsetSpec.Latest, (one, end) => (At(one).End, At(one).Start) = (end, end == 0 ? 0 : null)))
-                return;
-            IEnumerable<TopicPartition> used = portion.Where(one => At(one).End > 0);
-            if (!await ListAsync(used, OffsetSpec.Earliest, (one, start) => At(one).Start = Math.Min(start, At(one).End!.Value))) return;
-        }
+    private IEnumerable<TopicPartition> ListPartitions() =>
+        Topics.SelectMany(static topic => topic.Value.Description.Partitions, static (topic, one) => new TopicPartition(topic.Key, one.Id));
 
-        Task<bool> ListAsync(IEnumerable<TopicPartition> some, OffsetSpec at, Action<TopicPartition, long> take) => reading.TryEachAsync(
-            $"the offsets on broker {broker}",
-            limit => reading.Admin.ListOffsetsAsync(some, at, cancellationToken: limit),
-            (partition, found) => take(partition, found.Offset));
+    /// <summary>All brokers that fail share one note, because a lost zone can have dozens.</summary>
+    private async Task ListAsync(IEnumerable<TopicPartition> partitions, OffsetSpec at, Action<TopicPartition, long> take)
+    {
+        Dictionary<int, Error> failures = [];
+        var listing = reading.Admin.ListOffsetsAsync(partitions, at, cancellationToken: reading.Cancellation);
+        foreach (AdminResult<TopicPartition, PartitionOffset> result in await reading.TryAsync("the offsets", listing) ?? [])
+        {
+            if (result.IsSuccess) take(result.Item, result.Value.Offset);
+            else if (!Reading.IsDeleted(result.Error!.Code)) failures[FindLeader(result.Item)!.Value] = result.Error;
+        }
+        if (failures.Values.MaxBy(ConsoleMemory.IsRefusal) is { } error)
+            reading.Note($"the offsets on {Sentences.NameBrokers(failures.Keys)}", error);
     }
 
-    private async Task<BrokerStorage?> ReadSizesAsync(int broker)
+    private BrokerStorage TakeSizes(int broker, IReadOnlyList<LogDirectoryDescription> directories)
     {
-        IEnumerable<TopicPartition> hosted =
-            from topic in Topics.Values
-            from partition in topic.Description.Partitions
-            where partition.Replicas.Contains(broker)
-            select new TopicPartition(topic.Description.Name, partition.Id);
         long used = 0;
-        IReadOnlyList<LogDirectoryDescription>? directories = null;
-        foreach (TopicPartition[] portion in hosted.Chunk(PartitionsPerRequest).DefaultIfEmpty([]))
+        foreach (ReplicaDescription replica in directories.SelectMany(static directory => directory.Replicas))
         {
-            directories = null;
-            await reading.TryEachAsync(
-                "all sizes",
-                limit => reading.Admin.DescribeReplicaLogDirectoriesAsync([broker], portion, limit),
-                (_, found) => directories = found);
-            if (directories is null) return null;
-            foreach (ReplicaDescription replica in directories.SelectMany(static directory => directory.Replicas))
-            {
-                used += replica.SizeBytes;
-                if (replica.IsFuture || FindLeader(replica.Partition) != broker) continue;
-                ref PartitionContents contents = ref At(replica.Partition);
-                (contents.SizeBytes, contents.TieredBytes) = (replica.SizeBytes, replica.TieredBytes);
-            }
+            used += replica.SizeBytes;
+            if (replica.IsFuture || FindLeader(replica.Partition) != broker) continue;
+            ref PartitionContents contents = ref At(replica.Partition);
+            (contents.SizeBytes, contents.TieredBytes) = (replica.SizeBytes, replica.TieredBytes);
         }
 
         // Directories with the very same figures are on the same disk.
-        var disks = directories!.Where(static one => one.TotalBytes > 0)
+        var disks = directories.Where(static one => one.TotalBytes > 0)
             .Select(static one => (one.UsableBytes, one.TotalBytes)).ToHashSet();
         return disks.Count == 0
             ? new BrokerStorage(broker, used, null, null)

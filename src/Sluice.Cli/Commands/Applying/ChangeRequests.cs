@@ -13,6 +13,9 @@ internal sealed class ChangeRequests(IAdminClient admin, bool validateOnly)
 
     private const int TopicsPerRequest = 100;
 
+    /// <summary>For changes that take a request each.</summary>
+    private const int RequestsAtOnce = 20;
+
     /// <summary>Sends all changes but those of replicas. Each result is for the changes that succeed or fail together.</summary>
     public async Task<List<AdminResult<Change[]>>> SendAsync(IReadOnlyList<Change> changes)
     {
@@ -29,13 +32,10 @@ internal sealed class ChangeRequests(IAdminClient admin, bool validateOnly)
         long mostRecords = created.Select(static change => CountRecords(change.Topic)).DefaultIfEmpty(1).Max();
         foreach (var some in created.Chunk((int)Math.Clamp(RecordsPerRequest / mostRecords, 1, TopicsPerRequest)))
             Add(some, await admin.CreateTopicsAsync(some.Select(static change => ToRequest(change.Topic)), validateOnly));
-        foreach (var change in changes.OfType<Change.AddPartitions>())
-            results.Add(await CatchAsync(change, admin.CreatePartitionsAsync(change.Name, change.Count, validateOnly: validateOnly)));
-        foreach (var change in changes.OfType<Change.SetQuota>())
-        {
-            var limit = new Dictionary<string, double?> { [change.Quota] = change.Limit };
-            results.Add(await CatchAsync(change, admin.AlterClientQuotasAsync(change.Clients, limit, validateOnly)));
-        }
+        foreach (var some in changes.OfType<Change.AddPartitions>().Chunk(RequestsAtOnce))
+            results.AddRange(await Task.WhenAll(some.Select(change => CatchAsync(change, GrowAsync(change)))));
+        foreach (var some in changes.OfType<Change.SetQuota>().Chunk(RequestsAtOnce))
+            results.AddRange(await Task.WhenAll(some.Select(change => CatchAsync(change, LimitAsync(change)))));
         if (validateOnly) return results;
 
         foreach (var some in changes.OfType<Change.DeleteTopic>().Chunk(TopicsPerRequest))
@@ -49,6 +49,12 @@ internal sealed class ChangeRequests(IAdminClient admin, bool validateOnly)
         void Add<TItem>(IEnumerable<Change> sent, IEnumerable<AdminResult<TItem>> responses) =>
             results.AddRange(sent.Zip(responses, static (change, response) => new AdminResult<Change[]>([change], response.Error)));
     }
+
+    private Task GrowAsync(Change.AddPartitions change) =>
+        admin.CreatePartitionsAsync(change.Name, change.Count, validateOnly: validateOnly);
+
+    private Task LimitAsync(Change.SetQuota change) =>
+        admin.AlterClientQuotasAsync(change.Clients, new Dictionary<string, double?> { [change.Quota] = change.Limit }, validateOnly);
 
     private static long CountRecords(ClusterFile.Topic topic) => 1L + (topic.Partitions?.Value ?? 1) + topic.Settings.Count;
 

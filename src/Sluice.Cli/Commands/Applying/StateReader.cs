@@ -71,13 +71,10 @@ internal sealed class StateReader(IAdminClient admin)
         // That list silently lacks what the user may not describe. Only a request by name tells hidden from missing.
         IEnumerable<string> stored = needsAll ? await ListStoredTopicsAsync() : [];
         IEnumerable<string> unseen = lines.Keys.Union(stored.Where(IsNeeded)).Except(topics.ConvertAll(static topic => topic.Name));
-        foreach (string[] names in unseen.Chunk(TopicsPerRequest))
+        foreach (var topic in await admin.DescribeTopicsAsync(unseen))
         {
-            foreach (var topic in await admin.DescribeTopicsAsync(names))
-            {
-                if (topic.IsSuccess) topics.Add(topic.Value);
-                else if (topic.Error!.Code != ErrorCode.UnknownTopicOrPartition) AddGap(lines.GetValueOrDefault(topic.Item), topic.Error);
-            }
+            if (topic.IsSuccess) topics.Add(topic.Value);
+            else if (topic.Error!.Code != ErrorCode.UnknownTopicOrPartition) AddGap(lines.GetValueOrDefault(topic.Item), topic.Error);
         }
 
         Dictionary<string, ConfigValue> unread = [];

@@ -25,14 +25,14 @@ internal sealed class ClusterBrokers : FriendlyCommand
         await using KafkaClient client = await run.ConnectAsync();
         IAdminClient admin = client.Admin;
         ClusterDescription cluster = await admin.DescribeClusterAsync();
-        var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync(includeInternal: true));
-        PartitionDescription[] partitions = [.. topics.SelectMany(static topic => topic.Value?.Partitions ?? [])];
+        Dictionary<int, ReplicaCounts> counts = ReplicaCounts.ByBroker(await admin.DescribeAllTopicsAsync());
         int[] running = [.. cluster.Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id)];
         IAdminClient impatient = run.WithoutWaiting(admin);
-        var disks = await run.TryReadAsync("sizes", limit => impatient.DescribeLogDirectoriesAsync(running, limit));
+        var disks = await run.TryReadAsync("sizes", impatient.DescribeLogDirectoriesAsync(running));
         run.WarnOfGaps("sizes and versions", (disks ?? []).Select(static disk => disk.Error));
         IEnumerable<int> reached = from disk in disks ?? [] where disk.IsSuccess select disk.Item;
-        var storages = await run.TryReadAsync("versions", limit => impatient.DescribeStorageAsync(reached, limit));
+        var storages = await run.TryReadAsync("versions", impatient.DescribeStorageAsync(reached));
+        run.WarnOfGaps("versions", (storages ?? []).Select(static storage => storage.Error));
         DemotedBrokers demoted = await run.TryReadAsync("demotions", new DemotionReader(admin).ReadIfAllowedAsync) ?? DemotedBrokers.None;
         var table = new Table("broker", "address", "rack", "state", "leaders", "replicas", "sizeBytes", "version", "demotion");
         foreach (BrokerDescription broker in cluster.Brokers)
@@ -43,8 +43,8 @@ internal sealed class ClusterBrokers : FriendlyCommand
                 HumanText.FormatAddress(broker.Host, broker.Port),
                 broker.Rack,
                 broker.IsFenced ? (Cell)"fenced" with { Tint = Tint.Red } : (Cell)"up" with { Tint = Tint.Green },
-                Cell.Count(partitions.Count(one => one.Leader == broker.Id)),
-                Cell.Count(partitions.Count(one => one.Replicas.Contains(broker.Id))),
+                Cell.Count(counts.GetValueOrDefault(broker.Id).Leaders),
+                Cell.Count(counts.GetValueOrDefault(broker.Id).Replicas),
                 Cell.Size(directories?.SelectMany(static directory => directory.Replicas).Sum(static replica => replica.SizeBytes)),
                 storages?.FirstOrDefault(one => one.Item == broker.Id)?.Value?.BrokerVersion,
                 DescribeDemotion(demoted, broker.Id));

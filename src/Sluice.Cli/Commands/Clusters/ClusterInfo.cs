@@ -1,4 +1,5 @@
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Metadata.Features;
@@ -25,9 +26,9 @@ internal sealed class ClusterInfo : FriendlyCommand
         await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(run.Terminal);
         IAdminClient admin = client.Admin;
         Task<MetadataQuorum?> quorum = run.TryReadAsync("controllers", admin.DescribeMetadataQuorumAsync);
-        Task<IReadOnlyList<GroupListing>?> groups = run.TryReadAsync("groups", run.WithoutWaiting(admin).ListGroupsAsync);
+        var groups = run.TryReadAsync("groups", run.ListGroupsAsync(run.WithoutWaiting(admin)));
         ClusterDescription cluster = await admin.DescribeClusterAsync();
-        var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync());
+        List<TopicDescription> topics = [.. (await admin.DescribeAllTopicsAsync()).Where(static topic => !topic.IsInternal)];
         FeatureLevels? version = (await admin.DescribeFeaturesAsync()).Features.GetValueOrDefault(FeaturesImage.MetadataVersionName);
         run.Print(Table.OfDetails(
             ("id", cluster.Id),
@@ -37,8 +38,8 @@ internal sealed class ClusterInfo : FriendlyCommand
             ("controllers", Cell.List((await quorum)?.Voters.Select(static voter => voter.Id).Order() ?? Enumerable.Empty<int>())),
             ("activeController", (await quorum)?.LeaderId),
             ("topics", Cell.Count(topics.Count)),
-            ("partitions", Cell.Count(topics.Sum(static topic => topic.Value?.Partitions.Count))),
-            ("groups", Cell.Count((await groups)?.Count))));
+            ("partitions", Cell.Count(topics.Sum(static topic => topic.Partitions.Count))),
+            ("groups", Cell.Count(await groups is { Gap: null } all ? all.Groups.Count : null))));
         return ExitCode.Ok;
     }
 }

@@ -26,13 +26,16 @@ internal static class HealthCheck
         chosen.Properties.CreateConfig<ClientConfig>().Warnings.ForEach(output.Warn);
         await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(Output.Nowhere, stop);
         await using KafkaClient controllers = chosen.Properties.CreateClient<ClientConfig>(Output.Nowhere);
-        var reader = new HealthReader(client.Admin, controllers.Admin, limit - time.GetElapsedTime(start), time);
+        var reader = new HealthReader(client.Admin, controllers.Admin, limit - time.GetElapsedTime(start), time)
+        {
+            IsLimitFixed = chosen.Properties.Values.ContainsKey(ChosenCluster.TimeoutSetting),
+        };
         HealthSnapshot snapshot = await reader.ReadAsync(stop) ?? throw Explain(chosen, reader.Unread.Values.FirstOrDefault());
 
         // A user who may not describe the cluster sees too little for "healthy".
         if (snapshot.QuorumRefusal is { IsAuthorizationFailure: true } refusal) throw Failures.Explain(refusal);
         if (chosen.Properties.Values.GetValueOrDefault("security.protocol")?.Contains("SSL", StringComparison.OrdinalIgnoreCase) == true)
-            snapshot = await ShownCertificates.AddAsync(snapshot, client, time.GetUtcNow(), limit - time.GetElapsedTime(start), stop);
+            snapshot = await ShownCertificates.AddAsync(snapshot, client, time.GetUtcNow(), reader.TimeLeft, stop);
         return HealthJudge.Judge(snapshot);
     }
 

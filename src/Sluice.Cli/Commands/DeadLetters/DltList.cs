@@ -22,13 +22,18 @@ internal sealed class DltList : FriendlyCommand
             [.. (await client.Admin.ListTopicsAsync()).Where(name => DeadLetterTopic.IsUsualName(name) || ofGroups.Contains(name))];
         if (names.Length == 0) run.Say("There are no dead-letter topics. Their names end with DLT or DLQ, as in orders.shipping.DLT.");
         if (run.Format == OutputFormat.Name) return run.PrintNames(names);
+        var described = await client.Admin.DescribeTopicsAsync(names);
+        var known = await ReplayProgress.ReadAllAsync(client.Admin, described.Select(static one => one.Value).OfType<TopicDescription>());
         var table = new Table("topic", "waiting", "replayed");
         int code = ExitCode.Ok;
-        foreach (string name in names)
+        foreach ((string name, TopicDescription? description, _) in described)
         {
             try
             {
-                DeadLetterTopic topic = await DeadLetterTopic.FindAsync(client.Admin, name);
+                // A topic that could not be read with the others is tried by itself, which explains what is wrong.
+                DeadLetterTopic topic = known.TryGetValue(name, out ReplayProgress[]? progress)
+                    ? new DeadLetterTopic(description!, progress)
+                    : await DeadLetterTopic.FindAsync(client.Admin, name);
                 table.Add(name, Cell.Count(topic.WaitingCount), Cell.Count(topic.ReplayedCount));
             }
             catch (Exception e) when (e is not KafkaTimeoutException && Failures.Explain(e) is { } failure)
@@ -44,7 +49,8 @@ internal sealed class DltList : FriendlyCommand
     {
         try
         {
-            var groups = await admin.DescribeConfigsAsync(await admin.ListConfigTargetsAsync(ConfigTargetType.Group));
+            var groups = await admin.DescribeNamedConfigsAsync(
+                await admin.ListConfigTargetsAsync(ConfigTargetType.Group), [GroupLetters.TopicSetting]);
             return [.. groups.Select(static group => group.Value?.GetValueOrDefault(GroupLetters.TopicSetting)?.Value)];
         }
         catch (KafkaException e) when (e is not KafkaTimeoutException)

@@ -23,6 +23,9 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
 
     private const string LookAtLog = "Look at the log of the broker. If it is only slow, give it more time with --timeout.";
 
+    /// <summary>Each broker has several checks. Hundreds of clients at once would use up the descriptors, and each other's time.</summary>
+    private static readonly SemaphoreSlim Turns = new(32);
+
     private ClusterDescription? _cluster;
 
     /// <summary>Returns the findings as they come, but always in the same order.</summary>
@@ -161,6 +164,19 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
 
     /// <summary>Runs a check, and turns its failure into a finding.</summary>
     private async Task<Finding[]> CheckAsync(string name, string remedy, Func<IAdminClient, CancellationToken, Task<Finding[]>> check)
+    {
+        await Turns.WaitAsync();
+        try
+        {
+            return await CheckInTurnAsync(name, remedy, check);
+        }
+        finally
+        {
+            Turns.Release();
+        }
+    }
+
+    private async Task<Finding[]> CheckInTurnAsync(string name, string remedy, Func<IAdminClient, CancellationToken, Task<Finding[]>> check)
     {
         await using KafkaClient client = properties.CreateClient<ClientConfig>(Output.Nowhere);
         using var deadline = new CancellationTokenSource(limit);

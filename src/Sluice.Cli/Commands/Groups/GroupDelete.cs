@@ -31,11 +31,12 @@ internal sealed class GroupDelete : FriendlyCommand
     {
         string[] names = [.. run.Get(_groups).Distinct()];
         await using KafkaClient client = await run.ConnectAsync();
-        GroupDescription[] groups = await Task.WhenAll(names.Select(name => _scope.FindAsync(client.Admin, name)));
+        GroupDescription[] groups = [.. (await client.Admin.RequireGroupsAsync(names)).Select(_scope.Require)];
         foreach (string obstacle in groups.Select(GroupCommands.FindObstacle).OfType<string>()) run.RefuseUnlessDryRun(obstacle);
         string loss = string.Join(", and ", names.Select(static name => $"the group \"{name}\" with its offsets"));
         if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
-        bool?[] recorded = await Task.WhenAll(groups.Select(group => OffsetUndo.IsRecordedAsync(run.WithoutWaiting(client.Admin), group)));
+        bool?[] recorded = await Task.WhenAll(groups.DistinctBy(static group => group.CoordinatorId)
+            .Select(group => OffsetUndo.IsRecordedAsync(run.WithoutWaiting(client.Admin), group)));
         bool? areRecorded = recorded.Contains(false) ? false : recorded.Contains(null) ? null : true;
         run.Confirm($"This deletes {loss}. {UndoHints.PromiseGroupUndo(areRecorded)}");
         IReadOnlyList<AdminResult<string>> results = await client.Admin.DeleteGroupsAsync(names);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
+using Sluice.Inspection.Groups;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -33,21 +34,32 @@ internal sealed class GroupLagCommand : FriendlyCommand
     {
         await using KafkaClient client = await run.ConnectAsync(showsWarnings: !run.Get(_watch));
         string[] names = [.. run.Get(_groups).Distinct()];
-        await Task.WhenAll(names.Select(client.Admin.FindGroupAsync));
+        GroupCensus census = names is []
+            ? await run.ListGroupsAsync(client.Admin)
+            : ToCensus(await client.Admin.RequireGroupsAsync(names));
 
         // The lag is the result here, so a broker that has just failed is waited for. A partition without a leader may stay so for hours.
         IAdminClient admin = client.Admin.WithPatience(Timeout.InfiniteTimeSpan);
-        GroupLag[] lags = await ReadAsync(admin, names, CancellationToken.None);
+        (GroupLag[] lags, string? gap) = await ReadAsync(admin, census, CancellationToken.None);
+        if (gap is not null) run.Warn(gap);
+        bool isComplete = gap is null && census.Gap is null;
         run.WarnOfUnreadEnds(lags);
-        if (lags.All(static lag => lag.Partitions.Count == 0)) run.Say("No offsets have been committed.");
-        if (run.Get(_watch)) await WatchAsync(run, admin, names, lags);
+        if (isComplete && lags.All(static lag => lag.Partitions.Count == 0)) run.Say("No offsets have been committed.");
+        if (run.Get(_watch)) await WatchAsync(run, client.Admin, names, lags);
         else run.Print(GroupRows.ListLag(lags));
-        return ExitCode.Ok;
+        return isComplete ? ExitCode.Ok : ExitCode.PartlyDone;
     }
 
-    private static async Task<GroupLag[]> ReadAsync(IAdminClient admin, string[] names, CancellationToken stop) => names.Length == 0
-        ? await admin.ReadLagsAsync(await admin.ListGroupsAsync(stop), stop)
-        : await Task.WhenAll(names.Select(name => admin.DescribeGroupLagAsync(name, stop)));
+    private static GroupCensus ToCensus(IEnumerable<GroupDescription> groups) =>
+        new([.. groups.Select(static group => new GroupListing(group.Id, group.Kind, group.State, group.ProtocolType))], Gap: null);
+
+    /// <exception cref="KafkaException">No group could be read.</exception>
+    private static async Task<(GroupLag[] Lags, string? Gap)> ReadAsync(IAdminClient admin, GroupCensus census, CancellationToken stop)
+    {
+        GroupStanding[] groups = await GroupStanding.ReadAsync(admin, census.Groups, stop);
+        if (groups is [var first, ..] && groups.All(static group => group.HasGap)) throw new KafkaException(first.Error!);
+        return (await admin.ReadLagsAsync(groups, stop), GroupLags.DescribeGaps(groups));
+    }
 
     /// <summary>It outlasts restarts of brokers, because that is when people watch.</summary>
     private static async Task WatchAsync(CommandRun run, IAdminClient admin, string[] names, GroupLag[] lags)
@@ -60,9 +72,14 @@ internal sealed class GroupLagCommand : FriendlyCommand
             await LiveView.PauseAsync(stop);
             try
             {
-                lags = await ReadAsync(admin, names, stop).WaitAsync(OptionalReads.Limit, stop);
+                IAdminClient limited = admin.WithSilenceLimit(OptionalReads.Limit);
+                GroupCensus census = names is []
+                    ? await GroupCensus.ReadAsync(limited, stop)
+                    : ToCensus((await limited.DescribeGroupsAsync(names, stop)).Select(static group => group.EnsureSuccess()));
+                (lags, string? gap) = await ReadAsync(limited, census, stop);
+                if ((census.Gap ?? gap) is { } missing) view.Warn(missing);
             }
-            catch (Exception e) when (e is TimeoutException or KafkaException { IsRetriable: true })
+            catch (KafkaException e) when (e.IsRetriable)
             {
                 view.Warn($"These numbers are old. {OptionalReads.Explain(e)}");
             }

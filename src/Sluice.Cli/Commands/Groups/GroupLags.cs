@@ -1,27 +1,38 @@
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Inspection;
+using Sluice.Inspection.Groups;
 
 namespace Sluice.Cli.Commands.Groups;
 
 /// <summary>Reads the lag of many groups at once.</summary>
 internal static class GroupLags
 {
-    /// <summary>Leaves out groups that have been deleted meanwhile.</summary>
-    public static async Task<GroupLag[]> ReadLagsAsync(this IGroupAdmin admin, IEnumerable<GroupListing> groups, CancellationToken stop)
+    /// <summary>Lists the groups, and warns if these may not be all.</summary>
+    public static async Task<GroupCensus> ListGroupsAsync(this CommandRun run, IAdminClient admin)
     {
-        return [.. (await Task.WhenAll(groups.Select(ReadAsync))).OfType<GroupLag>()];
+        GroupCensus census = await GroupCensus.ReadAsync(admin, CancellationToken.None);
+        if (census.Gap is not null) run.Warn(census.Gap);
+        if (await run.TryReadAsync("coordinators", FindCoordinatorGapAsync(run.WithoutWaiting(admin))) is { } gap) run.Warn(gap);
+        return census;
+    }
 
-        async Task<GroupLag?> ReadAsync(GroupListing group)
-        {
-            try
-            {
-                return await admin.DescribeGroupLagAsync(group.Id, stop);
-            }
-            catch (KafkaException e) when (e.Error.Code == ErrorCode.GroupIdNotFound)
-            {
-                return null;
-            }
-        }
+    /// <summary>Reads each end once, however many groups read it. Leaves out the groups that could not be read, or were deleted.</summary>
+    public static async Task<GroupLag[]> ReadLagsAsync(this IAdminClient admin, IEnumerable<GroupStanding> groups, CancellationToken stop)
+    {
+        GroupStanding[] known = [.. groups.Where(static group => group.Error is null)];
+        var results = await PartialResults.ReadAsync(
+            known.SelectMany(static group => group.ListPartitions()),
+            partitions => admin.ListOffsetsAsync(partitions, OffsetSpec.Latest, IsolationLevel.ReadUncommitted, stop));
+        var ends = results.ToDictionary(static end => end.Item);
+        return [.. known.Select(group => group.MeasureLag(partition => ReadEnd(group.Listing.Kind, ends[partition])))];
+    }
+
+    /// <summary>Names the groups that could not be read, and says why. Returns null if there are none.</summary>
+    public static string? DescribeGaps(IEnumerable<GroupStanding> groups)
+    {
+        if (groups.Where(static group => group.HasGap).ToList() is not [var first, ..] unread) return null;
+        return $"The lags are left out for {Sentences.List(unread.ConvertAll(static group => group.Listing.Id))}. {first.Error!.Reason}";
     }
 
     public static void WarnOfUnreadEnds(this CommandRun run, IEnumerable<GroupLag> groups)
@@ -30,5 +41,19 @@ internal static class GroupLags
             from reader in groups from lag in reader.Partitions where lag.End.IsSpecial select lag.Partition;
         if (unread.Distinct().Order().ToArray() is not [_, ..] names) return;
         run.Warn($"The lag is unknown in {Sentences.List(names)}, whose end can't be read now. 'sluice cluster health' looks closer.");
+    }
+
+    /// <summary>The source topics of a task can differ in size, so a streams group may seem to read partitions that don't exist.</summary>
+    private static Offset? ReadEnd(GroupKind kind, AdminResult<TopicPartition, PartitionOffset> end)
+    {
+        if (kind == GroupKind.Streams && end.Error?.Code == ErrorCode.UnknownTopicOrPartition) return null;
+        return end.IsSuccess ? end.Value.Offset : Offset.Unset;
+    }
+
+    /// <summary>It asks for the topic only while a broker is down, because many users may not, and brokers log each denial.</summary>
+    private static async Task<string?> FindCoordinatorGapAsync(IAdminClient admin)
+    {
+        if (!(await admin.DescribeClusterAsync()).Brokers.Any(static broker => broker.IsFenced)) return null;
+        return GroupCensus.FindCoordinatorGap((await admin.DescribeTopicsAsync([GroupCensus.OffsetsTopic]))[0].Value);
     }
 }

@@ -1,7 +1,7 @@
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals.Tables;
-using Sluice.Inspection;
+using Sluice.Inspection.Groups;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -20,52 +20,32 @@ internal sealed class GroupList : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
-        IAdminClient admin = run.WithoutWaiting(client.Admin);
-        GroupListing[] groups = [.. (await client.Admin.ListGroupsAsync()).Where(group => _scope.Includes(group.Kind))];
+        GroupCensus census = await run.ListGroupsAsync(client.Admin);
+        int code = census.Gap is null ? ExitCode.Ok : ExitCode.PartlyDone;
+        GroupListing[] groups = [.. census.Groups.Where(group => _scope.Includes(group.Kind))];
         (string kind, string flag) = _scope.IsShareOnly ? ("share groups", "--share-group") : ("groups", "-g");
-        if (groups is []) run.Say($"There are no {kind}. A consumer makes one, as in 'sluice consume TOPIC {flag} GROUP'.");
-        if (run.Format == OutputFormat.Name) return run.PrintNames(groups.Select(static group => group.Id));
-        Task<Dictionary<string, GroupLag>> readingLags = ReadLagsAsync(run, admin, groups);
-        IEnumerable<string> ids = groups.Select(static group => group.Id);
-        var described = await run.TryReadAsync("members", limit => admin.DescribeGroupsAsync(ids, limit)) ?? [];
-        Dictionary<string, GroupLag> lags = await readingLags;
-        run.WarnOfGaps("members", described.Select(static one => one.Error));
-        run.WarnOfUnreadEnds(lags.Values);
-        Dictionary<string, int?> members = described.ToDictionary(static one => one.Item, static one => one.Value?.Members.Count);
-        var table = new Table("group", "type", "state", "members", "lag");
-        foreach (GroupListing group in groups)
+        if (groups is [] && census.Gap is null)
+            run.Say($"There are no {kind}. A consumer makes one, as in 'sluice consume TOPIC {flag} GROUP'.");
+        if (run.Format == OutputFormat.Name)
         {
+            run.PrintNames(groups.Select(static group => group.Id));
+            return code;
+        }
+
+        IAdminClient admin = run.WithoutWaiting(client.Admin);
+        GroupStanding[] standings = await GroupStanding.ReadAsync(admin, groups, CancellationToken.None);
+        var lags = (await admin.ReadLagsAsync(standings, CancellationToken.None)).ToDictionary(static lag => lag.Group);
+        if (GroupLags.DescribeGaps(standings) is { } gap) run.Warn(gap);
+        run.WarnOfUnreadEnds(lags.Values);
+        var table = new Table("group", "type", "state", "members", "lag");
+        foreach (GroupStanding standing in standings)
+        {
+            GroupListing group = standing.Listing;
             table.Add(
-                group.Id, GroupRows.DescribeKind(group.Kind), GroupRows.DescribeState(group.State), members.GetValueOrDefault(group.Id),
+                group.Id, GroupRows.DescribeKind(group.Kind), GroupRows.DescribeState(group.State), standing.Members?.Count,
                 GroupRows.SumLag(lags.GetValueOrDefault(group.Id)));
         }
         run.Print(table);
-        return ExitCode.Ok;
-    }
-
-    /// <summary>Each group by itself, so that one whose coordinator fails takes away only its own lag.</summary>
-    private static async Task<Dictionary<string, GroupLag>> ReadLagsAsync(CommandRun run, IAdminClient admin, GroupListing[] groups)
-    {
-        using var limit = new CancellationTokenSource(OptionalReads.Limit);
-        Task<GroupLag[]>[] readings = [.. groups.Select(group => admin.ReadLagsAsync([group], limit.Token))];
-        Dictionary<string, GroupLag> lags = [];
-        List<(string Group, Exception Failure)> unread = [];
-        foreach ((GroupListing group, Task<GroupLag[]> reading) in groups.Zip(readings))
-        {
-            try
-            {
-                if (await reading is [var lag]) lags[group.Id] = lag;
-            }
-            catch (Exception e) when (e is KafkaException or OperationCanceledException)
-            {
-                unread.Add((group.Id, e));
-            }
-        }
-        if (unread is [var first, ..])
-        {
-            string names = Sentences.List([.. unread.Select(static failed => failed.Group)]);
-            run.Warn($"The lags are left out for {names}. {OptionalReads.Explain(first.Failure)}");
-        }
-        return lags;
+        return code;
     }
 }

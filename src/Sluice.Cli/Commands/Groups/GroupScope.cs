@@ -19,7 +19,7 @@ internal sealed record GroupScope(string Command, bool IsShareOnly)
     public async Task<GroupDescription?> TryFindAsync(IAdminClient admin, string name) =>
         await admin.TryFindGroupAsync(name) is { } group ? Require(group) : null;
 
-    private GroupDescription Require(GroupDescription group) => Includes(group.Kind)
+    public GroupDescription Require(GroupDescription group) => Includes(group.Kind)
         ? group
         : throw CommandFailedException.NotFound($"The group \"{group.Id}\" is not a share group.\n'{All.Command}' works with all kinds.");
 }

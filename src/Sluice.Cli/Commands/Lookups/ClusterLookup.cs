@@ -24,8 +24,26 @@ internal static class ClusterLookup
             + $"'sluice topic list' shows the topics, and 'sluice topic create {name}' makes this one.");
     }
 
-    public static Task<TopicDescription[]> FindTopicsAsync(this IAdminClient admin, IEnumerable<string> names) =>
-        Task.WhenAll(names.Distinct().Select(admin.FindTopicAsync));
+    /// <summary>Asks for all at once. One that is unknown is looked for again by itself, which explains what is wrong.</summary>
+    public static async Task<TopicDescription[]> FindTopicsAsync(this IAdminClient admin, IEnumerable<string> names)
+    {
+        List<TopicDescription> topics = [];
+        foreach (var found in await admin.DescribeTopicsAsync(names))
+        {
+            bool isUnknown = found.Error?.Code == ErrorCode.UnknownTopicOrPartition;
+            topics.Add(isUnknown ? await admin.FindTopicAsync(found.Item) : found.EnsureSuccess());
+        }
+        return [.. topics];
+    }
+
+    /// <inheritdoc cref="FindTopicsAsync"/>
+    public static async Task<GroupDescription[]> RequireGroupsAsync(this IAdminClient admin, IEnumerable<string> names)
+    {
+        List<GroupDescription> groups = [];
+        foreach (var found in await admin.DescribeGroupsAsync(names))
+            groups.Add(found.Error?.Code == ErrorCode.GroupIdNotFound ? await admin.FindGroupAsync(found.Item) : found.EnsureSuccess());
+        return [.. groups];
+    }
 
     public static async Task<GroupDescription> FindGroupAsync(this IAdminClient admin, string name)
     {

@@ -15,12 +15,13 @@ internal static class OptionalReads
 
     /// <summary>
     /// Returns a client that waits for no partition without a leader, and only briefly for a broker that can't be reached. Whoever has set
-    /// <c>default.api.timeout.ms</c> expects slow brokers, and waits for them until <see cref="Limit"/>.
+    /// <c>default.api.timeout.ms</c> expects slow brokers, and waits for them until <see cref="Limit"/>. Its calls need no deadline:
+    /// they go on while the cluster responds, and give up on brokers that stay silent for that limit.
     /// </summary>
     public static IAdminClient WithoutWaiting(this CommandRun run, IAdminClient admin)
     {
         bool hasOwnTimeout = run.Cluster?.Properties.Values.ContainsKey(ChosenCluster.TimeoutSetting) == true;
-        return admin.WithPatience(hasOwnTimeout ? Timeout.InfiniteTimeSpan : BrokerPatience);
+        return admin.WithPatience(hasOwnTimeout ? Limit : BrokerPatience).WithSilenceLimit(Limit);
     }
 
     /// <summary>Warns once if some items could not be read just now. A refusal is no news, because the user always gets it.</summary>
@@ -38,9 +39,16 @@ internal static class OptionalReads
         where T : class?
     {
         using var limit = new CancellationTokenSource(Limit);
+        return await run.TryReadAsync(what, read(limit.Token));
+    }
+
+    /// <summary>The same without a deadline, for what grows with the cluster. Use a client from <see cref="WithoutWaiting"/>.</summary>
+    public static async Task<T?> TryReadAsync<T>(this CommandRun run, string what, Task<T> reading)
+        where T : class?
+    {
         try
         {
-            return await read(limit.Token);
+            return await reading;
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException)
         {

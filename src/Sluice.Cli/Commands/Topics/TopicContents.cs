@@ -16,14 +16,13 @@ internal sealed class TopicContents(
              select KeyValuePair.Create(new TopicPartition(topic.Name, partition.Id), partition.Leader!.Value)).ToDictionary();
         if (leaders.Count == 0) return new TopicContents(null, null, null);
         admin = run.WithoutWaiting(admin);
-        var readingStarts = run.TryReadAsync(
-            "first offsets", limit => admin.ListOffsetsAsync(leaders.Keys, OffsetSpec.Earliest, cancellationToken: limit));
-        var readingEnds = run.TryReadAsync(
-            "last offsets", limit => admin.ListOffsetsAsync(leaders.Keys, OffsetSpec.Latest, cancellationToken: limit));
-        Dictionary<TopicPartition, long>? sizes = await run.TryReadAsync("sizes", limit => ReadSizesAsync(admin, leaders, limit));
+        var readingStarts = run.TryReadAsync("first offsets", admin.ListOffsetsAsync(leaders.Keys, OffsetSpec.Earliest));
+        var readingEnds = run.TryReadAsync("last offsets", admin.ListOffsetsAsync(leaders.Keys, OffsetSpec.Latest));
+        var disks = await run.TryReadAsync("sizes", admin.DescribeReplicaLogDirectoriesAsync(leaders.Values, leaders.Keys)) ?? [];
         var (starts, ends) = (await readingStarts ?? [], await readingEnds ?? []);
-        run.WarnOfGaps("offsets and sizes", ends.Concat(starts).Select(static offset => offset.Error));
-        return new TopicContents(KeepKnown(starts), KeepKnown(ends), sizes);
+        IEnumerable<Error?> errors = ends.Concat(starts).Select(static offset => offset.Error);
+        run.WarnOfGaps("offsets and sizes", errors.Concat(disks.Select(static broker => broker.Error)));
+        return new TopicContents(KeepKnown(starts), KeepKnown(ends), FindSizes(disks, leaders));
     }
 
     public long? GetStart(TopicPartition partition) => Find(starts, partition);
@@ -49,11 +48,11 @@ internal sealed class TopicContents(
     private static Dictionary<TopicPartition, long> KeepKnown(IEnumerable<AdminResult<TopicPartition, PartitionOffset>> offsets) =>
         offsets.Where(static one => one.IsSuccess).ToDictionary(static one => one.Item, static one => one.Value!.Offset.Value);
 
-    private static async Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
-        IAdminClient admin, Dictionary<TopicPartition, int> leaders, CancellationToken limit)
+    private static Dictionary<TopicPartition, long> FindSizes(
+        IEnumerable<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>> disks, Dictionary<TopicPartition, int> leaders)
     {
         var sizes = new Dictionary<TopicPartition, long>();
-        foreach (var broker in await admin.DescribeLogDirectoriesAsync(leaders.Values.Distinct(), limit))
+        foreach (var broker in disks)
         {
             foreach (ReplicaDescription replica in (broker.Value ?? []).SelectMany(static directory => directory.Replicas))
             {

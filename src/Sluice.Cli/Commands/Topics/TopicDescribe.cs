@@ -6,6 +6,7 @@ using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection;
+using Sluice.Inspection.Groups;
 
 namespace Sluice.Cli.Commands.Topics;
 
@@ -32,19 +33,16 @@ internal sealed class TopicDescribe : FriendlyCommand
         await UndoHints.WarnOfNamesakesAsync(run, client.Admin, [topic.Name]);
         IAdminClient admin = run.WithoutWaiting(client.Admin);
         var readingSettings = run.TryReadAsync("settings", limit => admin.DescribeConfigAsync(ConfigTarget.Topic(topic.Name), limit));
-        var readingGroups = run.TryReadAsync("groups", limit => ReadGroupsAsync(admin, topic.Name, limit));
-        var readingShares = run.TryReadAsync("share groups", limit => ReadShareLagsAsync(admin, topic.Name, limit));
+        var readingGroups = run.TryReadAsync("groups", ReadGroupsAsync(run, admin));
         var readingClients = run.TryReadAsync("clients", limit => admin.DescribeTopicActivityAsync(topic.Name, limit));
         TopicContents contents = await TopicContents.ReadAsync(run, admin, [topic]);
         IReadOnlyDictionary<string, ConfigValue> settings = await readingSettings ?? new Dictionary<string, ConfigValue>();
         var groups = new Table("group", "lag");
-        foreach ((string group, TopicPartitionOffset[] offsets, TopicPartition[] uncommitted) in await readingGroups ?? [])
+        foreach (GroupStanding group in (await readingGroups ?? []).OrderBy(static group => group.Listing.Kind == GroupKind.Share))
         {
-            bool lacksCommit = uncommitted.Select(contents.GetEnd).Any(LagSum.MayHideLag);
-            if (offsets.Length == 0 && !lacksCommit) continue;
-            groups.Add(group, GroupRows.DescribeLag(LagSum.Of(offsets.Select(offset => FindLag(offset, contents)), lacksCommit)));
+            LagSum? lag = group.Starts is { } starts ? SumShareLag(starts, topic.Name) : SumLag(group, topic.Name, contents);
+            if (lag is not null) groups.Add(group.Listing.Id, GroupRows.DescribeLag(lag.Value));
         }
-        foreach ((string group, LagSum lag) in await readingShares ?? []) groups.Add(group, GroupRows.DescribeLag(lag));
         run.Print(Table.OfDetails(
         [
             ("topic", topic.Name),
@@ -84,42 +82,31 @@ internal sealed class TopicDescribe : FriendlyCommand
         return table;
     }
 
-    /// <summary>Returns the groups that read the topic: their committed offsets, and the partitions that they hold without one.</summary>
-    private static async Task<(string Group, TopicPartitionOffset[] Offsets, TopicPartition[] Uncommitted)[]> ReadGroupsAsync(
-        IAdminClient admin, string topic, CancellationToken limit)
+    /// <summary>No request names the groups of a topic, so all are read.</summary>
+    private static async Task<GroupStanding[]> ReadGroupsAsync(CommandRun run, IAdminClient admin)
     {
-        GroupListing[] groups = [.. (await admin.ListGroupsAsync(limit)).Where(static group => group.Kind != GroupKind.Share)];
-        var committed = await admin.ListOffsetsOfGroupsAsync(groups.Select(static group => group.Id), limit);
-        IEnumerable<string> active = from listed in groups where listed.State != GroupState.Empty select listed.Id;
-        ILookup<string, TopicPartition> held = (
-            from described in await admin.DescribeGroupsAsync(active, limit)
-            from member in described.Value?.Members ?? []
-            from partition in member.Partitions
-            where partition.Topic == topic
-            select (Group: described.Item, Partition: partition)).ToLookup(static pair => pair.Group, static pair => pair.Partition);
-        return
-        [
-            .. from result in committed
-            let offsets = (result.Value ?? []).Where(one => one.Topic == topic).ToArray()
-            let uncommitted = held[result.Item].Except(offsets.Select(static offset => offset.TopicPartition)).ToArray()
-            where offsets.Length + uncommitted.Length > 0
-            select (result.Item, offsets, uncommitted),
-        ];
+        GroupStanding[] groups = await GroupStanding.ReadAsync(admin, (await run.ListGroupsAsync(admin)).Groups, CancellationToken.None);
+        run.WarnOfGaps("groups", groups.Select(static group => group.Error));
+        return groups;
     }
 
-    private static async Task<List<(string Group, LagSum Lag)>> ReadShareLagsAsync(
-        IAdminClient admin, string topic, CancellationToken limit)
+    /// <summary>Returns null if the group doesn't read the topic.</summary>
+    private static LagSum? SumLag(GroupStanding group, string topic, TopicContents contents)
     {
-        List<(string, LagSum)> groups = [];
-        foreach (GroupListing group in (await admin.ListGroupsAsync(limit)).Where(static one => one.Kind == GroupKind.Share))
-        {
-            IReadOnlyList<ShareGroupOffset> offsets = await admin.ListShareGroupOffsetsAsync(group.Id, limit);
-            ShareGroupOffset[] own = [.. offsets.Where(offset => offset.Partition.Topic == topic)];
+        TopicPartition[] partitions = [.. group.ListPartitions().Where(partition => partition.Topic == topic)];
+        if (partitions.Length == 0) return null;
+        TopicPartitionOffset[] offsets = [.. (group.Committed ?? []).Where(offset => offset.Topic == topic)];
+        IEnumerable<TopicPartition> uncommitted = partitions.Except(offsets.Select(static offset => offset.TopicPartition));
+        bool lacksCommit = uncommitted.Select(contents.GetEnd).Any(LagSum.MayHideLag);
+        return offsets.Length > 0 || lacksCommit ? LagSum.Of(offsets.Select(offset => FindLag(offset, contents)), lacksCommit) : null;
+    }
 
-            // A partition without a start and without an error is one that the group has not begun to read.
-            IEnumerable<long?> lags = from offset in own where !offset.Start.IsSpecial || offset.Error is not null select offset.Lag;
-            if (own.Length > 0) groups.Add((group.Id, LagSum.Of(lags, lacksCommit: false)));
-        }
-        return groups;
+    private static LagSum? SumShareLag(IEnumerable<ShareGroupOffset> starts, string topic)
+    {
+        ShareGroupOffset[] own = [.. starts.Where(offset => offset.Partition.Topic == topic)];
+
+        // A partition without a start and without an error is one that the group has not begun to read.
+        IEnumerable<long?> lags = from offset in own where !offset.Start.IsSpecial || offset.Error is not null select offset.Lag;
+        return own.Length > 0 ? LagSum.Of(lags, lacksCommit: false) : null;
     }
 }

@@ -33,19 +33,13 @@ internal sealed class TopicList : FriendlyCommand
     {
         await using KafkaClient client = await run.ConnectAsync();
         if (run.Get(_deleted)) return await DeletedTopics.PrintAsync(run, client.Admin);
-        IReadOnlyList<string> names = await client.Admin.ListTopicsAsync(run.Get(_all));
-        if (!run.Get(_all) && names.Count > 0)
-        {
-            TopicRoles roles = await TopicRoles.ReadAsync(client.Admin, TopicRoles.Patience);
-            names = [.. names.Where(name => !roles.HoldsSchemas(name))];
-        }
-        if (names.Count == 0) run.Say($"There are no topics. {await UndoHints.AdviseWithoutTopicsAsync(client.Admin)}");
-        if (run.Format == OutputFormat.Name) return run.PrintNames(names);
+        List<TopicDescription> topics =
+            [.. (await client.Admin.DescribeAllTopicsAsync()).OrderBy(static topic => topic.Name, StringComparer.Ordinal)];
+        if (!run.Get(_all) && topics.Count > 0)
+            topics.RemoveAll((await TopicRoles.ReadAsync(client.Admin, TopicRoles.Patience)).IsInternal);
+        if (topics.Count == 0) run.Say($"There are no topics. {await UndoHints.AdviseWithoutTopicsAsync(client.Admin)}");
+        if (run.Format == OutputFormat.Name) return run.PrintNames(topics.Select(static topic => topic.Name));
 
-        // A topic may have been deleted meanwhile.
-        var results = (await client.Admin.DescribeTopicsAsync(names))
-            .Where(static one => one.Error?.Code != ErrorCode.UnknownTopicOrPartition).ToList();
-        TopicDescription[] topics = [.. results.Select(static one => one.Value).OfType<TopicDescription>()];
         TopicContents contents = await TopicContents.ReadAsync(run, client.Admin, topics);
         var table = new Table("topic", "partitions", "replicas", "records", "sizeBytes");
         foreach (TopicDescription topic in topics)
@@ -55,6 +49,6 @@ internal sealed class TopicList : FriendlyCommand
                 Cell.Count(contents.CountRecords(topic)), Cell.Size(contents.GetSize(topic)));
         }
         run.Print(table);
-        return run.Report(results);
+        return ExitCode.Ok;
     }
 }

@@ -4,6 +4,7 @@ namespace Sluice.Cli.Engines.Backups;
 internal static class OfflinePartitions
 {
     private const int MaxNamed = 5;
+    private const int PartitionsPerPause = 50_000;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -42,9 +43,11 @@ internal static class OfflinePartitions
 
     private static async Task WatchAsync(IAdminClient admin, HashSet<TopicPartition> partitions, CancellationToken end)
     {
+        // A large cluster is slow without any fault, and each look makes it slower.
+        TimeSpan pause = Pause * (1 + (partitions.Count / PartitionsPerPause));
         while (true)
         {
-            await Task.Delay(Pause, end);
+            await Task.Delay(pause, end);
             var offline = from topic in await admin.DescribeAllTopicsAsync(end)
                           from one in topic.Partitions
                           where one.Leader is null

@@ -50,7 +50,8 @@ internal sealed class MoveThrottle(BalancedCluster cluster)
     private async Task<Dictionary<ConfigTarget, IReadOnlyList<ConfigChange>>> SelectChangesAsync(
         Dictionary<ConfigTarget, IReadOnlyList<ConfigChange>> changes, Func<string?, bool> isSuitable)
     {
-        var selected = from topic in await cluster.Admin.DescribeConfigsAsync(changes.Keys)
+        IEnumerable<string> names = changes.Values.SelectMany(static all => all).Select(static change => change.Name).Distinct();
+        var selected = from topic in await cluster.Admin.DescribeNamedConfigsAsync(changes.Keys, names)
                        from change in changes[topic.Item]
                        let old = topic.Value?.GetValueOrDefault(change.Name)
                        where isSuitable(old?.Origin == ConfigOrigin.Topic ? old.Value : null)

@@ -10,6 +10,7 @@ namespace Sluice.Cli.Engines.Membership;
 /// </summary>
 internal static class RollCall
 {
+    private const string Minimum = "min.insync.replicas";
     private const int QuorumPolls = 15;
     private const int PollMs = 200;
 
@@ -83,12 +84,12 @@ internal static class RollCall
             from partition in topic.EnsureSuccess().Partitions
             where partition.Replicas.Contains(nodeId)
             select (Topic: topic.Item, Partition: partition)).ToLookup(static pair => pair.Topic, static pair => pair.Partition);
-        var settings = await admin.DescribeConfigsAsync(held.Select(static topic => ConfigTarget.Topic(topic.Key)), stop);
+        var settings = await admin.DescribeNamedConfigsAsync(held.Select(static topic => ConfigTarget.Topic(topic.Key)), [Minimum], stop);
         return
         [
             .. from topic in settings
                where topic.Error?.Code != ErrorCode.UnknownTopicOrPartition
-               let least = topic.EnsureSuccess().GetValueOrDefault("min.insync.replicas")?.Value ?? "1"
+               let least = topic.EnsureSuccess().GetValueOrDefault(Minimum)?.Value ?? "1"
                from partition in held[topic.Item.Name]
                select new HeldPartition(new(topic.Item.Name, partition.Id), partition, int.Parse(least, CultureInfo.InvariantCulture)),
         ];

@@ -1,3 +1,6 @@
+using Sluice.Inspection;
+using Sluice.Inspection.Groups;
+
 namespace Sluice.Cli.Engines.Mirroring;
 
 /// <summary>
@@ -6,73 +9,127 @@ namespace Sluice.Cli.Engines.Mirroring;
 /// </summary>
 internal sealed class GroupOffsetCopy(MirrorContext context)
 {
+    /// <summary>So many groups share their requests. Only the commit needs one for each group.</summary>
+    private const int GroupsAtOnce = 100;
+
     /// <summary>The offsets that this run has translated by counting records. The next run counts on from them.</summary>
     private Dictionary<(string Group, TopicPartition, OffsetSync From), OffsetSync> _counted = [];
 
     private Dictionary<(string Group, TopicPartition, OffsetSync From), OffsetSync> _countedBefore = [];
+    private bool _mustRetry;
 
     /// <summary>Returns false if some group must be tried again.</summary>
     public async Task<bool> RunAsync(Dictionary<TopicPartition, CopyState> states)
     {
         (_countedBefore, _counted) = (_counted, []);
+        _mustRetry = false;
         var there = (await context.Target.Admin.ListGroupsAsync()).ToLookup(static group => group.Id, static group => group.State);
         (IReadOnlyList<GroupListing> groups, bool isDone) = await new GroupSurvey(context).RunAsync();
         if (isDone) context.Options.Groups.ReportUnmatched("group", groups.Select(static group => group.Id), context);
-        foreach (GroupListing group in groups)
+        List<GroupListing> idle = [];
+        foreach (GroupListing group in groups.Where(group => context.Options.Groups.Matches(group.Id)))
         {
-            if (context.Stop.IsCancellationRequested) return false;
-            if (!context.Options.Groups.Matches(group.Id)) continue;
             if (there[group.Id].Any(static state => state is not (GroupState.Empty or GroupState.Dead or GroupState.Unknown)))
                 OnActive(group);
-            else isDone &= await context.Report.TryAsync($"the positions of the group \"{group.Id}\"", () => CopyAsync(group, states));
+            else idle.Add(group);
         }
-        return isDone;
+        foreach (GroupListing[] some in idle.Chunk(GroupsAtOnce))
+        {
+            if (context.Stop.IsCancellationRequested) return false;
+            await TryAsync(some, () => CopyAsync(some, states));
+        }
+        return isDone && !_mustRetry && !context.Stop.IsCancellationRequested;
     }
 
-    private static async Task<TopicPartitionOffset[]> ListAsync(MirrorSide side, GroupListing group)
+    /// <summary>The members don't matter here, and those of an empty group are not asked for.</summary>
+    private static Task<GroupStanding[]> ReadAsync(MirrorSide side, IEnumerable<GroupListing> groups) =>
+        GroupStanding.ReadAsync(side.Admin, groups.Select(static group => group with { State = GroupState.Empty }), CancellationToken.None);
+
+    private static TopicPartitionOffset[] ListPositions(GroupStanding group)
     {
-        try
+        if (group.HasGap) throw new KafkaException(group.Error!);
+        IEnumerable<TopicPartitionOffset> all = group.Committed ?? (group.Starts ?? []).Select(static one => one.Error is null
+            ? new TopicPartitionOffset(one.Partition.Topic, one.Partition.Partition, one.Start)
+            : throw new KafkaException(one.Error));
+        return [.. all.Where(static one => !one.Offset.IsSpecial).DistinctBy(static one => one.TopicPartition)];
+    }
+
+    /// <summary>A failure concerns only these groups.</summary>
+    private async Task TryAsync(GroupListing[] groups, Func<Task> work)
+    {
+        string names = Sentences.List([.. groups.Select(static group => $"\"{group.Id}\"")]);
+        if (!await context.Report.TryAsync($"the positions of the group{(groups.Length > 1 ? "s" : "")} {names}", work)) _mustRetry = true;
+    }
+
+    private async Task CopyAsync(GroupListing[] groups, Dictionary<TopicPartition, CopyState> states)
+    {
+        List<GroupCopy> copies = [];
+        foreach (GroupStanding source in await ReadAsync(context.Source, groups))
         {
-            IEnumerable<TopicPartitionOffset> all = group.Kind != GroupKind.Share
-                ? await side.Admin.ListGroupOffsetsAsync(group.Id)
-                : (await side.Admin.ListShareGroupOffsetsAsync(group.Id)).Select(static one => one.Error is null
-                    ? new TopicPartitionOffset(one.Partition.Topic, one.Partition.Partition, one.Start)
-                    : throw new KafkaException(one.Error));
-            return [.. all.Where(static one => !one.Offset.IsSpecial).DistinctBy(static one => one.TopicPartition)];
+            if (context.Stop.IsCancellationRequested) break;
+            await TryAsync([source.Listing], async () => copies.Add(await TranslateAsync(source, states)));
         }
-        catch (KafkaException e) when (e.Error.Code == ErrorCode.GroupIdNotFound)
+        copies.RemoveAll(static copy => copy.Originals.Length == 0);
+        if (copies.Count == 0) return;
+
+        // Counting can take long, so the target is read after it.
+        Dictionary<string, GroupStanding> targets = await ReadTargetAsync(copies.Select(static copy => copy.Group));
+        await context.Notes.RefreshAsync();
+        foreach (GroupCopy copy in copies)
         {
-            return [];
+            await TryAsync([copy.Group], () =>
+            {
+                copy.Moves = PlanMoves(copy, targets[copy.Group.Id], states);
+                return Task.CompletedTask;
+            });
+        }
+        copies.RemoveAll(static copy => copy.Moves.Count == 0);
+        await context.Notes.WriteAsync(from copy in copies from move in copy.Moves select (move.History.NoteName, move.Note));
+        await Task.WhenAll(copies.Select(copy => TryAsync([copy.Group], async () =>
+            copy.IsCommitted = await TryCommitAsync(copy.Group, copy.Moves.Select(static move => move.Position)))));
+        await context.Notes.WriteAsync(
+            from copy in copies where copy.IsCommitted from move in copy.Moves select (move.History.ReceiptName, move.Note));
+    }
+
+    /// <summary>The client waits long for a coordinator that fails. What the others have said before is too old to act on.</summary>
+    private async Task<Dictionary<string, GroupStanding>> ReadTargetAsync(IEnumerable<GroupListing> groups)
+    {
+        Dictionary<string, GroupStanding> found = [];
+        while (true)
+        {
+            GroupStanding[] read = await ReadAsync(context.Target, groups);
+            foreach (GroupStanding group in read) found[group.Listing.Id] = group;
+            if (!read.Any(static group => group.Error is { IsRetriable: true })) return found;
+            groups = read.Where(static group => !group.HasGap).Select(static group => group.Listing);
         }
     }
 
-    private async Task CopyAsync(GroupListing group, Dictionary<TopicPartition, CopyState> states)
+    /// <summary>The leader epochs of the source mean nothing on the target.</summary>
+    private async Task<GroupCopy> TranslateAsync(GroupStanding source, Dictionary<TopicPartition, CopyState> states)
     {
-        TopicPartitionOffset[] originals = [.. (await ListAsync(context.Source, group)).Where(x => states.ContainsKey(x.TopicPartition))];
-        if (originals.Length == 0) return;
-
-        // Counting can take long, so the target is read after it. The leader epochs of the source mean nothing there.
+        TopicPartitionOffset[] originals = [.. ListPositions(source).Where(one => states.ContainsKey(one.TopicPartition))];
         List<TopicPartitionOffset> translated = [];
         foreach (TopicPartitionOffset one in originals)
         {
-            long offset = await TranslateAsync(group.Id, one, states[one.TopicPartition].Map);
+            long offset = await TranslateAsync(source.Listing.Id, one, states[one.TopicPartition].Map);
             translated.Add(one with { Offset = offset, LeaderEpoch = -1 });
         }
-        var present = (await ListAsync(context.Target, group)).ToDictionary(static one => one.TopicPartition);
-        await context.Notes.RefreshAsync();
-        List<(TopicPartitionOffset Position, GroupOffsetHistory History, GroupOffsetNote Note)> moves = [];
-        foreach ((TopicPartitionOffset original, TopicPartitionOffset wanted) in originals.Zip(translated))
+        return new GroupCopy(source.Listing, originals, translated);
+    }
+
+    private List<Move> PlanMoves(GroupCopy copy, GroupStanding target, Dictionary<TopicPartition, CopyState> states)
+    {
+        var present = ListPositions(target).ToDictionary(static one => one.TopicPartition);
+        List<Move> moves = [];
+        foreach ((TopicPartitionOffset original, TopicPartitionOffset wanted) in copy.Originals.Zip(copy.Translated))
         {
             long before = present.TryGetValue(wanted.TopicPartition, out TopicPartitionOffset found) ? found.Offset.Value : -1;
             var note = new GroupOffsetNote(states[wanted.TopicPartition].Turn, original.Offset, before, wanted.Offset);
-            var history = new GroupOffsetHistory(context, group.Id, wanted.TopicPartition);
+            var history = new GroupOffsetHistory(context, copy.Group.Id, wanted.TopicPartition);
             bool isThere = before == wanted.Offset.Value && (found.Metadata ?? "") == (wanted.Metadata ?? "");
-            if (isThere ? history.IsOutdatedBy(note) : history.Allows(note)) moves.Add((wanted, history, note));
+            if (isThere ? history.IsOutdatedBy(note) : history.Allows(note)) moves.Add(new(wanted, history, note));
         }
-        if (moves.Count == 0) return;
-        await context.Notes.WriteAsync(moves.Select(static move => (move.History.NoteName, move.Note)));
-        if (await TryCommitAsync(group, moves.Select(static move => move.Position)))
-            await context.Notes.WriteAsync(moves.Select(static move => (move.History.ReceiptName, move.Note)));
+        return moves;
     }
 
     private async Task<bool> TryCommitAsync(GroupListing group, IEnumerable<TopicPartitionOffset> positions)
@@ -138,5 +195,15 @@ internal sealed class GroupOffsetCopy(MirrorContext context)
         while (await copies.NextAsync() is { } copy && await originals.NextAsync() is { } original && original.Matches(copy))
             target = original.Offset + 1;
         return target;
+    }
+
+    private sealed record Move(TopicPartitionOffset Position, GroupOffsetHistory History, GroupOffsetNote Note);
+
+    /// <summary>The positions of a group on their way to the target.</summary>
+    private sealed record GroupCopy(GroupListing Group, TopicPartitionOffset[] Originals, List<TopicPartitionOffset> Translated)
+    {
+        public List<Move> Moves { get; set; } = [];
+
+        public bool IsCommitted { get; set; }
     }
 }

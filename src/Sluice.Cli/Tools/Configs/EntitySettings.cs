@@ -41,7 +41,7 @@ internal sealed class EntitySettings(IAdminClient admin, EntityType type)
         else
         {
             RefuseInvalidTopic(name);
-            if ((await ListAsync()).Contains(name)) await PrintAsync([name], report, output);
+            if (await ExistsAsync(name)) await PrintAsync([name], report, output);
             else output.WriteLine($"The {type.Singular} '{name}' doesn't exist and doesn't have dynamic config.");
         }
     }
@@ -59,6 +59,10 @@ internal sealed class EntitySettings(IAdminClient admin, EntityType type)
             output.Write(text);
         }
     }
+
+    /// <summary>A topic is first asked for by its name, because the list of all can be very large.</summary>
+    private async Task<bool> ExistsAsync(string name) =>
+        (type == EntityType.Topics && (await admin.DescribeTopicsAsync([name]))[0].IsSuccess) || (await ListAsync()).Contains(name);
 
     /// <summary>Returns the names of all entities in the order of Kafka's tool.</summary>
     private async Task<IEnumerable<string>> ListAsync() => type.Target switch
@@ -93,13 +97,13 @@ internal sealed class EntitySettings(IAdminClient admin, EntityType type)
             throw new CommandFailedException(invalid.Message!);
     }
 
-    /// <summary>The client would wait for an unknown topic to appear. A controller describes topics, but does not list them.</summary>
+    /// <summary>A controller describes topics, but does not list them.</summary>
     private async Task RefuseUnknownTopicAsync(string name)
     {
         RefuseInvalidTopic(name);
         try
         {
-            if (type == EntityType.Topics && !(await admin.ListTopicsAsync(includeInternal: true)).Contains(name))
+            if (type == EntityType.Topics && !await ExistsAsync(name))
                 throw new CommandFailedException(JavaErrorNames.Format(ErrorCode.UnknownTopicOrPartition, $"There is no topic '{name}'."));
         }
         catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedEndpointType)

@@ -14,6 +14,8 @@ internal sealed class GroupQueries(IAdminClient admin, Output output, GroupKind 
     /// <summary>Some paths of Kafka's tool wrap an exception once more than others, which shows in the message.</summary>
     private const string Wrapped = "java.util.concurrent.ExecutionException: ";
 
+    private GroupPrefetch _known = new();
+
     public IAdminClient Admin => admin;
 
     /// <summary>A group that has only offsets has no protocol.</summary>
@@ -22,6 +24,13 @@ internal sealed class GroupQueries(IAdminClient admin, Output output, GroupKind 
     /// <summary>Returns the partitions of a topic, or none if it could not be described.</summary>
     public static IEnumerable<TopicPartition> PartitionsOf(AdminResult<string, TopicDescription> topic) =>
         topic.Value?.Partitions.Select(partition => new TopicPartition(topic.Item, partition.Id)) ?? [];
+
+    /// <summary>Lets a <see cref="GroupPrefetch"/> answer the later questions, if there are several groups.</summary>
+    public async Task PrefetchAsync(IEnumerable<GroupDescription?> groups, string[]? otherTopics)
+    {
+        if (groups.OfType<GroupDescription>().ToArray() is [_, _, ..] many)
+            _known = await GroupPrefetch.ReadAsync(admin, many, otherTopics);
+    }
 
     /// <summary>Awaits a call for several items.</summary>
     /// <param name="javaCall">How Java's client names the call when its time is over.</param>
@@ -56,7 +65,7 @@ internal sealed class GroupQueries(IAdminClient admin, Output output, GroupKind 
     public async Task<AdminResult<string, GroupDescription>[]> DescribeAsync(string[] groups) =>
         (await RunAsync(
             $"describe{kind}Groups(api=FIND_COORDINATOR)",
-            admin.DescribeGroupsAsync(groups),
+            GroupPrefetch.Find(_known.Descriptions, groups) ?? admin.DescribeGroupsAsync(groups),
             error => groups.Select(group => new AdminResult<string, GroupDescription>(group, null, error))))
         .Select(RefuseOtherKinds).InHashOrder(static result => JavaOrder.HashOf(result.Item), JavaOrder.CapacityOfCopy(groups.Length));
 
@@ -70,8 +79,11 @@ internal sealed class GroupQueries(IAdminClient admin, Output output, GroupKind 
         _ => throw new CommandFailedException((isWrapped ? Wrapped : "") + JavaErrorNames.FormatForGroup(result.Error!, result.Item)),
     };
 
-    public async Task<Dictionary<string, IReadOnlyList<TopicPartitionOffset>>> ListCommittedAsync(IEnumerable<string> groups) =>
-        await CollectAsync("offsetFetch(api=OFFSET_FETCH)", admin.ListOffsetsOfGroupsAsync(groups), static offsets => offsets);
+    public async Task<Dictionary<string, IReadOnlyList<TopicPartitionOffset>>> ListCommittedAsync(string[] groups) =>
+        await CollectAsync(
+            "offsetFetch(api=OFFSET_FETCH)",
+            GroupPrefetch.Find(_known.Committed, groups) ?? admin.ListOffsetsOfGroupsAsync(groups),
+            static offsets => offsets);
 
     public async Task<Dictionary<TopicPartition, long>> FindCommittedAsync(string group) =>
         (await ListCommittedAsync([group]))[group].ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value);
@@ -82,7 +94,9 @@ internal sealed class GroupQueries(IAdminClient admin, Output output, GroupKind 
 
     /// <summary>Returns the start offsets of a share group.</summary>
     public Task<IReadOnlyList<ShareGroupOffset>> ListStartsAsync(string group) => RunAsync(
-        "describeShareGroupOffsets(api=FIND_COORDINATOR)", admin.ListShareGroupOffsetsAsync(group), static error => throw Failure(error));
+        "describeShareGroupOffsets(api=FIND_COORDINATOR)",
+        _known.Starts.TryGetValue(group, out var starts) ? Task.FromResult(starts) : admin.ListShareGroupOffsetsAsync(group),
+        static error => throw Failure(error));
 
     /// <summary>Returns the partitions of the input topics in which a streams group has offsets.</summary>
     public async Task<TopicPartition[]> FindInputPartitionsAsync(string group)
@@ -102,22 +116,26 @@ internal sealed class GroupQueries(IAdminClient admin, Output output, GroupKind 
     /// <summary>Returns each topic, or why it can't be described.</summary>
     public Task<IReadOnlyList<AdminResult<string, TopicDescription>>> DescribeTopicsAsync(string[] topics) => RunAsync(
         "listNodes",
-        admin.DescribeTopicsAsync(topics),
+        FindTopicsAsync(topics),
         error => topics.Select(topic => new AdminResult<string, TopicDescription>(topic, null, error)));
 
     /// <summary>Returns whether each partition of the topics of these partitions has a leader.</summary>
     public async Task<Dictionary<TopicPartition, bool>> FindLeadersAsync(IEnumerable<TopicPartition> partitions)
     {
         Dictionary<string, IReadOnlyList<PartitionDescription>> topics = await CollectAsync(
-            "listNodes", admin.DescribeTopicsAsync(partitions.Select(static one => one.Topic)), static topic => topic.Partitions);
+            "listNodes", FindTopicsAsync([.. partitions.Select(static one => one.Topic)]), static topic => topic.Partitions);
         return (from topic in topics
                 from partition in topic.Value
                 select (new TopicPartition(topic.Key, partition.Id), partition.Leader is not null)).ToDictionary();
     }
 
     /// <summary>Returns an offset of each partition. It is negative if there is no record since a time.</summary>
-    public Task<Dictionary<TopicPartition, long>> FindOffsetsAsync(IEnumerable<TopicPartition> partitions, OffsetSpec at) =>
-        CollectAsync("listOffsets(api=LIST_OFFSETS)", admin.ListOffsetsAsync(partitions, at), static found => found.Offset.Value);
+    public async Task<Dictionary<TopicPartition, long>> FindOffsetsAsync(IEnumerable<TopicPartition> partitions, OffsetSpec at)
+    {
+        TopicPartition[] all = [.. partitions];
+        return await _known.FindOffsetsAsync(admin, all, at)
+            ?? await CollectAsync("listOffsets(api=LIST_OFFSETS)", admin.ListOffsetsAsync(all, at), static found => found.Offset.Value);
+    }
 
     /// <summary>Returns the host and port of each broker.</summary>
     public async Task<Dictionary<int, string>> FindAddressesAsync()
@@ -127,6 +145,9 @@ internal sealed class GroupQueries(IAdminClient admin, Output output, GroupKind 
 
         async Task<IReadOnlyList<BrokerDescription>> ListBrokersAsync() => (await admin.DescribeClusterAsync()).Brokers;
     }
+
+    private Task<IReadOnlyList<AdminResult<string, TopicDescription>>> FindTopicsAsync(string[] topics) =>
+        GroupPrefetch.Find(_known.Topics, topics) ?? admin.DescribeTopicsAsync(topics);
 
     private Task<IReadOnlyList<GroupListing>> FindAsync(GroupState[] states, string failurePrefix) => RunAsync(
         "listGroups",

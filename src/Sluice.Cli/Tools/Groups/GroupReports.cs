@@ -43,7 +43,7 @@ internal sealed class GroupReports(GroupQueries queries, GroupArguments request,
 
     private async Task<Func<GroupDescription, string>> PrepareOffsetsAsync(GroupDescription[] groups)
     {
-        var committed = await queries.ListCommittedAsync(groups.Select(static group => group.Id));
+        var committed = await queries.ListCommittedAsync([.. groups.Select(static group => group.Id)]);
         TopicPartition[] partitions =
         [
             .. committed.Values.SelectMany(static offsets => offsets).Select(static offset => offset.TopicPartition),

@@ -14,7 +14,11 @@ internal sealed class ResetAction(GroupQueries queries, GroupArguments request, 
     public async Task RunAsync(string[] groups)
     {
         List<Plan> plans = [];
-        foreach (AdminResult<string, GroupDescription> group in await queries.DescribeAsync(groups))
+        AdminResult<string, GroupDescription>[] described = await queries.DescribeAsync(groups);
+        await queries.PrefetchAsync(
+            described.Select(static group => group.Value).Where(static group => group?.State == GroupState.Empty),
+            [.. request.Topics.Select(static topic => topic.Split(':')[0])]);
+        foreach (AdminResult<string, GroupDescription> group in described)
         {
             TopicPartitionOffset[]? offsets = IsInactive(group) ? await PlanAsync(group.Item) : null;
             IReadOnlyList<string> topics = offsets is null || group.Value is null ? []

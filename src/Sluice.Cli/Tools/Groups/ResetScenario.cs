@@ -12,8 +12,12 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
 {
     private readonly long _number = request.Number("to-offset") ?? request.Number("shift-by") ?? 0;
 
+    /// <summary>All groups go back to the same time, so that its offsets are searched once.</summary>
+    private readonly DateTimeOffset _now = TimeProvider.System.GetUtcNow();
+
     /// <summary>The file is read once for all groups, because it may be a pipe.</summary>
     private ResetRow[]? _file;
+    private ILookup<string, ResetRow>? _rowsByGroup;
 
     /// <summary>True for <c>kafka-streams-application-reset</c>, which has a default scenario and its own words.</summary>
     public bool IsOfApplication { get; init; }
@@ -31,7 +35,7 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
             "to-offset" => LimitAsync(partitions.ToDictionary(static partition => partition, _ => _number)),
             "shift-by" => LimitAsync(partitions.ToDictionary(static partition => partition, partition => Shift(partition, committed))),
             "to-datetime" => FindSinceAsync(partitions, ResetTimes.ParseTime(request.FirstValue(name))),
-            "by-duration" => FindSinceAsync(partitions, ResetTimes.Subtract(TimeProvider.System.GetUtcNow(), request.Value(name)!)),
+            "by-duration" => FindSinceAsync(partitions, ResetTimes.Subtract(_now, request.Value(name)!)),
             "from-file" => LimitAsync(ReadFile(group)),
             _ => throw new ToolUsageException("Option '[reset-offsets]' requires one of the following scenarios: "
                 + JavaText.FormatList(GroupArguments.Scenarios.Select(static scenario => $"[{scenario}]"))),
@@ -84,10 +88,11 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
     private Dictionary<TopicPartition, long> ReadFile(string group)
     {
         _file ??= ResetCsv.Read(request.FirstValue("from-file"), request.Groups is [string only] ? only : null);
-        if (Array.Find(_file, static row => row.Target.Offset < 0) is { } negative)
+        if (_rowsByGroup is null && Array.Find(_file, static row => row.Target.Offset < 0) is { } negative)
             throw new ToolUsageException($"Invalid negative offset\nIt is in {negative.Place}.");
+        _rowsByGroup ??= _file.ToLookup(static row => row.Target.Group);
         Dictionary<TopicPartition, long> offsets = [];
-        foreach ((string place, GroupOffset target) in _file.Where(row => row.Target.Group == group))
+        foreach ((string place, GroupOffset target) in _rowsByGroup[group])
         {
             if (offsets.TryGetValue(target.Partition, out long earlier) && earlier != target.Offset)
                 output.Warn($"{place} replaces the offset {earlier} that an earlier line has for {target.Partition}.");

@@ -11,6 +11,7 @@ internal sealed class ShareGroupReports(GroupQueries queries, GroupArguments req
         GroupDescription[] groups = await queries.RequireAsync(names);
         if (!request.Has("members") && !request.Has("state"))
         {
+            await queries.PrefetchAsync(groups, otherTopics: null);
             List<string> tables = [];
             foreach (GroupDescription group in groups) tables.Add(await FormatOffsetsAsync(group));
             output.Out.Write(string.Concat(tables));

@@ -10,14 +10,19 @@ internal sealed class StreamsGroupReports(GroupQueries queries, GroupArguments r
     /// <summary>Prints one group after the other, up to the first that can't be described.</summary>
     public async Task DescribeAsync(string[] names)
     {
+        var described = (await queries.DescribeAsync(names)).ToDictionary(static group => group.Item);
+        if (!request.Has("state") && !request.Has("members"))
+            await queries.PrefetchAsync(described.Values.Select(static group => group.Value), otherTopics: []);
+        Dictionary<int, string>? addresses = null;
         foreach (string name in names)
         {
-            GroupDescription group = (await queries.RequireAsync([name]))[0];
+            GroupDescription group = GroupQueries.ValueOf(described[name], isWrapped: false);
             string empty = $"Streams group '{name}' has no active members.";
             if (request.Has("state"))
             {
                 if (group.State == GroupState.Empty) GroupActions.WriteError(output, empty);
-                output.Out.Write(FormatState(group, (await queries.FindAddressesAsync()).GetValueOrDefault(group.CoordinatorId, "-")));
+                addresses ??= await queries.FindAddressesAsync();
+                output.Out.Write(FormatState(group, addresses.GetValueOrDefault(group.CoordinatorId, "-")));
             }
             else if (group.Members is [])
             {

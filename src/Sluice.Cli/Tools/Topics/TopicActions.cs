@@ -4,8 +4,8 @@ using Sluice.Cli.Tools.Arguments;
 namespace Sluice.Cli.Tools.Topics;
 
 /// <summary>
-/// The five actions of <c>kafka-topics</c>. All but the first begin with the list of topics. So they never ask for an unknown topic, for
-/// which the client would wait.
+/// The five actions of <c>kafka-topics</c>. All but the first begin with the list of topics, unless they get the plain name of one that
+/// must exist. The client would wait a moment for an unknown topic.
 /// </summary>
 internal sealed class TopicActions(IAdminClient admin, ToolArguments arguments, TextWriter output)
 {
@@ -71,6 +71,9 @@ internal sealed class TopicActions(IAdminClient admin, ToolArguments arguments, 
     private async Task<IReadOnlyList<string>> FindExistingAsync()
     {
         string? pattern = arguments.Value("topic");
+        bool isPlainName = pattern is [_, ..] && pattern.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_');
+        if (isPlainName && !arguments.Has("if-exists") && await admin.DescribeTopicsAsync([pattern!]) is [{ Value.IsInternal: false }])
+            return [pattern!];
         IReadOnlyList<string> found = await FindAsync(pattern);
         return found.Count > 0 || string.IsNullOrEmpty(pattern) || arguments.Has("if-exists")
             ? found

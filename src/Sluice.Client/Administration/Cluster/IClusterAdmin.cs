@@ -39,6 +39,15 @@ public interface IClusterAdmin
     /// </param>
     IAdminClient WithPatience(TimeSpan patience) => throw new NotSupportedException();
 
+    /// <summary>
+    /// Returns a client like <see cref="WithPatience"/> that also gives up on brokers that hang. Its calls go on while responses come. When
+    /// none has come for the limit, the items that still wait get an error, and their brokers are not asked again. So take a new one for
+    /// each look at a cluster.
+    /// </summary>
+    /// <param name="limit">How long the cluster may be silent. It is also the patience, unless this client has one.</param>
+    /// <param name="time">The clock for the limit, or null for that of the client.</param>
+    IAdminClient WithSilenceLimit(TimeSpan limit, TimeProvider? time = null) => this as IAdminClient ?? throw new NotSupportedException();
+
     /// <summary>Removes a broker that will not come back from the metadata of the cluster. Stop it first. It needs Kafka 2.8.</summary>
     Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken = default);
 

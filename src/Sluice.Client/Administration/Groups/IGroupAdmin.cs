@@ -8,6 +8,10 @@ public interface IGroupAdmin
     /// <summary>Returns all groups, sorted by name.</summary>
     Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>Returns the groups of each running broker, or why it has not listed them. It throws only if none has.</summary>
+    Task<IReadOnlyList<AdminResult<int, IReadOnlyList<GroupListing>>>> ListGroupsByBrokerAsync(
+        CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
     /// <summary>Returns the groups that are in certain states, in the order in which the brokers name them.</summary>
     /// <param name="states">The states, or none for all groups. The brokers do the filtering, which needs Kafka 2.6.</param>
     /// <param name="cancellationToken">Ends the call.</param>
@@ -79,6 +83,10 @@ public interface IGroupAdmin
 
     /// <summary>Returns how far a share group has come, sorted by partition. It needs Kafka 4.1.</summary>
     Task<IReadOnlyList<ShareGroupOffset>> ListShareGroupOffsetsAsync(string group, CancellationToken cancellationToken = default);
+
+    /// <summary>Does what <see cref="ListShareGroupOffsetsAsync"/> does for several groups, with many in each request.</summary>
+    Task<IReadOnlyList<AdminResult<string, IReadOnlyList<ShareGroupOffset>>>> ListOffsetsOfShareGroupsAsync(
+        IEnumerable<string> groups, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     /// <summary>
     /// Lets a share group start at these offsets, and forget what it has delivered from these partitions. It must not have members. If

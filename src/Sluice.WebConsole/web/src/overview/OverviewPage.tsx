@@ -101,13 +101,14 @@ function Health({ level, sentence, since, findings }: Overview["health"]) {
 
 function Figures({ of: cluster }: { of: Overview }) {
   const storedBytes = cluster.storage.length === 0 ? null : cluster.storage.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
+  const lacksSizes = storedBytes !== null && cluster.storage.length < cluster.brokersUp;
   return (
     <Stats>
       <Stat label="Brokers up" value={`${cluster.freshness.lacksController ? "?" : cluster.brokersUp} of ${cluster.brokers}`} />
       <Stat label="Topics" value={format.count(cluster.topics)} />
       <Stat label="Partitions" value={format.count(cluster.partitions)} />
       <Stat label="Groups" value={format.count(cluster.groups)} />
-      <Stat label="Stored" value={format.bytes(storedBytes)} />
+      <Stat label={lacksSizes ? "Stored, at least" : "Stored"} value={format.bytes(storedBytes)} />
       <Stat label="Written" value={cluster.bytesInPerSecond == null ? "–" : `${format.bytes(cluster.bytesInPerSecond)}/s`} />
     </Stats>
   );

@@ -6,6 +6,8 @@ import type { TopicDetails } from "./types";
 const columns = groupColumns.filter(column => column.title !== "Topics");
 
 export function GroupsTab({ topic, groups, freshness }: TopicDetails) {
+  const gaps = freshness.notes.filter(note => note.includes("all groups"));
+  if (groups.length === 0 && gaps.length > 0) return <Empty title="No group is known to read this topic">{gaps.join(" ")}</Empty>;
   if (groups.length === 0) {
     return (
       <Empty title="No group reads this topic" filteredByAcls cli={cli("consume", topic.name, "-g", "my-group")}>
