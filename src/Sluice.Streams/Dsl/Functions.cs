@@ -44,8 +44,15 @@ internal static class Functions
         where TService : notnull
     {
         if (typeof(TService) == typeof(CancellationToken)) return state => (TService)(object)state.CancellationToken;
+        RequireService<TService>(services, step);
+        return state => state.Services.GetRequiredService<TService>();
+    }
+
+    /// <summary>Throws unless a handler's argument is a service or the cancellation token.</summary>
+    public static void RequireService<TService>(IServiceProvider services, string step)
+    {
+        if (typeof(TService) == typeof(CancellationToken)) return;
         if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(TService)) == false)
             throw new InvalidOperationException($"The handler of {step} takes a {typeof(TService)}. Register that as a service.");
-        return state => state.Services.GetRequiredService<TService>();
     }
 }

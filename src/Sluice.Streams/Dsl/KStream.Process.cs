@@ -24,7 +24,7 @@ public partial class KStream<TKey, TValue>
     /// <summary>Calls a handler for each record, with the state of its key. The results are the states that it sets or changes.</summary>
     public ProcessedStream<TKey, TState, TState> Process<TState>(
         string name, Action<TValue, KeyState<TState>> handler, ISerde<TState>? serde = null) =>
-        Process(name, Functions.ToAsync(handler), serde);
+        Process(name, Functions.ToAsync(handler), serde).AsSynchronous();
 
     /// <summary>Awaits a handler for each record, with the state of its key and a service.</summary>
     [OverloadResolutionPriority(1)]
@@ -80,7 +80,7 @@ public partial class KStream<TKey, TValue>
     /// <summary>Calls a handler for each record, with its key and that key's state. The results are what it emits.</summary>
     public ProcessedStream<TKey, TState, TResult> Process<TState, TResult>(
         string name, Action<TValue, KeyContext<TKey, TState, TResult>> handler, ISerde<TState>? serde = null) =>
-        Process<TState, TResult>(name, Functions.ToAsync(handler), serde);
+        Process<TState, TResult>(name, Functions.ToAsync(handler), serde).AsSynchronous();
 
     /// <summary>Awaits a handler for each record, with its key, that key's state and a service. The results are what it emits.</summary>
     public ProcessedStream<TKey, TState, TResult> Process<TState, TResult, TService>(
@@ -89,6 +89,40 @@ public partial class KStream<TKey, TValue>
     {
         Func<KeyState<TState>, TService> service = Inject<TState, TService>(name, handler);
         return Process<TState, TResult>(name, (value, context) => handler(value, context, service(context)), serde);
+    }
+
+    /// <summary>Awaits a handler for each record, with the state of its key. The results are what it returns.</summary>
+    /// <param name="seed">Makes the state of a key that has none. With it, the compiler infers all types.</param>
+    public ProcessedStream<TKey, TState, TResult> Process<TState, TResult>(
+        string name, Func<TState> seed, Func<TValue, KeyState<TState>, Task<TResult>> handler, ISerde<TState>? serde = null)
+    {
+        ArgumentNullException.ThrowIfNull(seed);
+        ArgumentNullException.ThrowIfNull(handler);
+        return AddProcess(Plan<TState, TResult>(name, serde), HandleAsync, results: null);
+
+        async ValueTask HandleAsync(TValue value, KeyContext<TKey, TState, TResult> context)
+        {
+            if (!context.HasValue) context.Value = seed();
+            context.Emit(await handler(value, context).ConfigureAwait(false));
+        }
+    }
+
+    /// <summary>Calls a handler for each record, with the state of its key. The results are what it returns.</summary>
+    /// <param name="seed">Makes the state of a key that has none. With it, the compiler infers all types.</param>
+    public ProcessedStream<TKey, TState, TResult> Process<TState, TResult>(
+        string name, Func<TState> seed, Func<TValue, KeyState<TState>, TResult> handler, ISerde<TState>? serde = null)
+    {
+        ArgumentNullException.ThrowIfNull(seed);
+        ArgumentNullException.ThrowIfNull(handler);
+        if (typeof(TResult).Namespace == typeof(Task).Namespace)
+            throw new ArgumentException("Nothing would wait for this handler. Make it async, and let it return a result.", nameof(handler));
+        return Process<TState, TResult>(name, Handle, serde);
+
+        void Handle(TValue value, KeyContext<TKey, TState, TResult> context)
+        {
+            if (!context.HasValue) context.Value = seed();
+            context.Emit(handler(value, context));
+        }
     }
 
     private Func<KeyState<TState>, TService> Inject<TState, TService>(string name, Delegate handler)

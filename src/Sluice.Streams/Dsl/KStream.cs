@@ -188,7 +188,7 @@ public partial class KStream<TKey, TValue>
     public void ForEach(Action<TKey, TValue> action)
     {
         Functions.RequireSynchronous(action);
-        AddAction(_ => action);
+        AddAction(_ => (in item) => action(item.Key.Value, item.Value.Value));
     }
 
     /// <summary>Awaits a function for each record. That is outside of the transaction, so a failure can repeat the call.</summary>
@@ -225,23 +225,25 @@ public partial class KStream<TKey, TValue>
     private KStream<TKey, TValue> Continue(Step<TKey, TValue> step, [CallerMemberName] string label = "") =>
         Labeled(Flow with { Step = step }, label);
 
-    private void AddAction(Func<TaskContext, Action<TKey, TValue>> create) => Flow.Step.Then<TKey, TValue>((task, _) =>
+    private void AddAction(Func<TaskContext, Outlet<TKey, TValue>.Receiver> create) => Flow.Step.Then<TKey, TValue>((task, _) =>
     {
-        Action<TKey, TValue> action = create(task);
+        Outlet<TKey, TValue>.Receiver action = create(task);
         return (in item) =>
         {
-            if (task.Admit(nameof(ForEach), item.Time, hasKey: true, item.Value.CanBePassed)) action(item.Key.Value, item.Value.Value);
+            if (task.Admit(nameof(ForEach), item.Time, hasKey: true, item.Value.CanBePassed)) action(item);
         };
     }).Labeled(nameof(ForEach));
 
     private void AddAwaitedAction(Func<TKey, TValue, CancellationToken, ValueTask> action)
     {
-        AddAction(task =>
-        {
-            var calls = new AwaitedAction<TKey, TValue>(action);
-            task.Handlers.Add(calls);
-            return calls.Add;
-        });
+        AddAction(task => new AwaitedFunction<TKey, TValue, bool>(task, outlet: new(), CallAsync).Receive);
         Flow.Step.NoteHandler();
+
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+        async ValueTask<bool> CallAsync(TKey key, TValue value, CancellationToken cancellationToken)
+        {
+            await action(key, value, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
     }
 }

@@ -7,6 +7,7 @@ namespace Sluice.Streams;
 public sealed class KeyContext<TKey, TState, TResult> : KeyState<TState>
 {
     private readonly Outlet<TKey, TResult> _outlet;
+    private List<Item<TKey, TResult>>? _held; // while the handler runs beside its task
     private ExceptionDispatchInfo? _emitFailure;
 
     internal KeyContext(HandlerCall call, Outlet<TKey, TResult> outlet)
@@ -19,16 +20,14 @@ public sealed class KeyContext<TKey, TState, TResult> : KeyState<TState>
 
     /// <summary>Sends a result with this key and time. Null is a tombstone. Don't change the object afterwards.</summary>
     /// <param name="headers">By default, those of the record.</param>
-    public void Emit(TResult? result, Headers? headers = null) => Send(new(result), headers);
-
-    internal void Load(TKey key, Maybe<TState> state) => (Key, Current, IsAssigned, _emitFailure) = (key, state, false, null);
-
-    internal void Send(Maybe<TResult> result, Headers? headers)
+    public void Emit(TResult? result, Headers? headers = null)
     {
         Trigger trigger = Call.Trigger;
+        var item = new Item<TKey, TResult>(new(Key), new(result), trigger.Time, headers ?? trigger.Headers);
         try
         {
-            _outlet.Send(new(new(Key), result, trigger.Time, headers ?? trigger.Headers));
+            if (Call.IsDetached) (_held ??= []).Add(item);
+            else _outlet.Send(item);
         }
         catch (Exception exception)
         {
@@ -37,6 +36,13 @@ public sealed class KeyContext<TKey, TState, TResult> : KeyState<TState>
         }
     }
 
-    /// <summary>A handler that catches the exception of a later step must not make half of that step's work commit.</summary>
-    internal void ThrowIfEmitHasFailed() => _emitFailure?.Throw();
+    internal void Load(TKey key, Maybe<TState> state) => (Key, Current, IsAssigned, _emitFailure) = (key, state, false, null);
+
+    internal void FinishEmitting()
+    {
+        // A handler that catches the exception of a later step must not make half of that step's work commit.
+        _emitFailure?.Throw();
+        if (_held is null) return;
+        foreach (Item<TKey, TResult> item in _held) _outlet.Send(item);
+    }
 }

@@ -22,7 +22,7 @@ public sealed partial class ProcessedStream<TKey, TState, TResult> : KStream<TKe
         Flow.Graph.AddStore(Flow.Step, new(_plan.TimerStore, StoreKind.Window) { IsTimeOrdered = true });
         Flow.Graph.AddStore(Flow.Step, new(_plan.ClockTimerStore, StoreKind.Window) { IsTimeOrdered = true });
         Flow.Step.Closing = new(GraceMs: 0);
-        _plan.OnTimer = handler;
+        (_plan.OnTimer, _plan.IsOnTimerAsync) = (handler, true);
         return this;
     }
 
@@ -37,10 +37,19 @@ public sealed partial class ProcessedStream<TKey, TState, TResult> : KStream<TKe
     public KStream<TKey, TResult> OnTimer(Action<KeyContext<TKey, TState, TResult>> handler)
     {
         Functions.RequireSynchronous(handler);
-        return OnTimer(context =>
+        OnTimer(context =>
         {
             handler(context);
             return ValueTask.CompletedTask;
         });
+        _plan.IsOnTimerAsync = false;
+        return this;
+    }
+
+    /// <summary>Notes that the handler of records only wraps a synchronous one.</summary>
+    internal ProcessedStream<TKey, TState, TResult> AsSynchronous()
+    {
+        _plan.IsOnRecordAsync = false;
+        return this;
     }
 }

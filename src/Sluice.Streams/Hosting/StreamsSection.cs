@@ -20,6 +20,8 @@ internal static class StreamsSection
         ["CommitInterval"] = static (options, text) => options.CommitInterval = ToDuration(text),
         ["PaceTimeout"] = static (options, text) => options.PaceTimeout = ToDuration(text),
         ["IdleClockDelay"] = static (options, text) => options.IdleClockDelay = ToDuration(text),
+        ["Concurrency"] = static (options, text) => options.Concurrency = ToNumber(text),
+        ["Parallelism"] = static (options, text) => options.Parallelism = ToNumber(text),
         ["Standbys"] = static (options, text) => options.Standbys = ToNumber(text),
         ["Endpoint"] = static (options, text) => options.Endpoint = text,
         ["AllowStaleQueries"] = static (options, text) => options.AllowStaleQueries = ToFlag(text),
@@ -87,6 +89,8 @@ internal static class StreamsSection
         if (!IsUsable(options.PaceTimeout) && options.PaceTimeout != Timeout.InfiniteTimeSpan)
             yield return "PaceTimeout must be between 0 ms and 49 days, or Infinite.";
         if (options.IdleClockDelay is { } delay && !IsUsable(delay)) yield return "IdleClockDelay must be between 0 ms and 49 days.";
+        if (options.Concurrency < 1) yield return $"Concurrency is {options.Concurrency}, but must be at least 1.";
+        if (options.Parallelism < 1) yield return $"Parallelism is {options.Parallelism}, but must be at least 1.";
         if (options.Standbys < 0) yield return $"Standbys is {options.Standbys}, but must be at least 0.";
         if (options.ReplicationFactor < 1) yield return $"ReplicationFactor is {options.ReplicationFactor}, but must be at least 1.";
         if (options.StateDirectory is "") yield return "StateDirectory is empty. Name a folder, or remove the setting.";

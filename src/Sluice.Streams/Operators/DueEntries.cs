@@ -14,7 +14,15 @@ internal sealed class DueEntries<TKey>(RawStore store, ISerde<TKey> keys, Func<l
     public bool FindDue() => store.TrySeek(EntryId.Min, dueUpTo(), out _due);
 
     /// <summary>Returns the time of the first entry, due or not, or <see cref="long.MaxValue"/>.</summary>
-    public long FindFirstTime() => store.TrySeek(EntryId.Min, EventTime.Max, out RawEntry first) ? first.Cell.Time : long.MaxValue;
+    public long FindFirstTime() => store.FindFirstApplied()?.Time ?? long.MaxValue;
+
+    /// <summary>Makes the only entry of a key the next unit, due or not, and returns its time.</summary>
+    public long? FindOfKey(ReadOnlySpan<byte> key)
+    {
+        if (store.Read(key, 0, long.MaxValue) is not [Cell entry]) return null;
+        _due = new RawEntry(key.ToArray(), entry);
+        return entry.Time;
+    }
 
     public void Remove() => store.Delete(_due.Key, _due.Cell.Time, _due.Cell.Tag, _due.Cell.Timestamp);
 

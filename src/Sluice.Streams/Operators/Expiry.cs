@@ -37,11 +37,13 @@ internal sealed class Expiry
             .Connect(task, step, step.Stores.Exists(store => store.Name == timers) ? task.State.GetRaw(timers!) : null));
     }
 
-    private void Connect(TaskContext task, Step step, RawStore? timers)
+    private void Connect<TKey, TResult>(TaskContext task, Step<TKey, TResult> step, RawStore? timers)
     {
         _store.OnPut = Watch;
         var due = new DueEntries<byte[]>(_index, SerdeRegistry.Default.Get<byte[]>(), () => FindNow() - _lifetimeMs, Review);
         task.EventTimeWork.Add(due);
+        var keys = (ISerde<TKey>)step.Graph.StoreSerdes[_store.Committed.Description.Name].Keys;
+        task.KeyDeadlines.Add(new KeyDeadline<TKey, byte[]>(due, _store, keys, _lifetimeMs));
         task.EventTimeWork.Add(new OldKeys(this, task.Marks.Get(_index.Committed.Description.Name)));
         task.Time.Hold(() => due.FindFirstTime() is not long.MaxValue and long first ? first + _lifetimeMs : long.MaxValue);
         task.Time.Follow(watermark => task.StreamTime.Raise(Math.Min(watermark, task.Time.FindNextRecord())));

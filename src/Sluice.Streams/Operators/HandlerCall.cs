@@ -4,9 +4,11 @@ using Sluice.Streams.Tasks;
 
 namespace Sluice.Streams.Operators;
 
-/// <summary>The timers and services of the handler that is running. A step uses one object for all its calls.</summary>
+/// <summary>The timers and services of a handler that is running. Unless units overlap, a step uses one for all its calls.</summary>
 internal sealed class HandlerCall(TaskContext task, string name, int partition, RawStore? eventTimers, RawStore? clockTimers)
 {
+    private readonly KeyTimer _eventTimer = new(eventTimers);
+    private readonly KeyTimer _clockTimer = new(clockTimers);
     private AsyncServiceScope? _scope;
 
     public bool IsRunning { get; private set; }
@@ -19,12 +21,25 @@ internal sealed class HandlerCall(TaskContext task, string name, int partition, 
 
     public TimeProvider Clock => task.Clock;
 
-    public TopicPartitionOffset? Origin => task.Input is { } input ? new(input.Topic, partition, input.Head.Offset) : null;
+    public TopicPartitionOffset? Origin { get; private set; }
+
+    /// <summary>True if the handler runs beside its task, and must not touch stores or later steps.</summary>
+    public bool IsDetached { get; private set; }
 
     public IServiceProvider Services => (_scope ??= task.Services.CreateAsyncScope()).ServiceProvider;
 
-    public void Begin(ReadOnlyMemory<byte> key, in Trigger trigger, CancellationToken cancellationToken) =>
-        (IsRunning, Key, Trigger, CancellationToken) = (true, key, trigger, cancellationToken);
+    public void Prepare(ReadOnlyMemory<byte> key, in Trigger trigger)
+    {
+        (Key, Trigger, IsDetached) = (key, trigger, task.UnitsOverlap);
+        Origin = task.Input is { } input ? new(input.Topic, partition, task.Offset) : null;
+        _eventTimer.Reset();
+        _clockTimer.Reset();
+        if (!IsDetached) return;
+        _eventTimer.Get(key.Span);
+        _clockTimer.Get(key.Span);
+    }
+
+    public void Begin(CancellationToken cancellationToken) => (IsRunning, CancellationToken) = (true, cancellationToken);
 
     public ValueTask EndAsync()
     {
@@ -34,21 +49,26 @@ internal sealed class HandlerCall(TaskContext task, string name, int partition, 
     }
 
     public DateTimeOffset? GetTimer(bool byClock) =>
-        (byClock ? clockTimers : eventTimers)?.Read(Key.Span, 0, long.MaxValue) is [Cell timer] ? EventTime.ToDate(timer.Time) : null;
+        (byClock ? _clockTimer : _eventTimer).Get(Key.Span) is { } due ? EventTime.ToDate(due) : null;
 
     public void SetTimer(bool byClock, DateTimeOffset? value)
     {
         long? due = value is { } date ? Math.Max(0, date.ToUnixTimeMilliseconds()) : null;
-        long? current = GetTimer(byClock)?.ToUnixTimeMilliseconds();
-        if (due == current) return;
-        RawStore timers = (byClock ? clockTimers : eventTimers)
-            ?? throw new InvalidOperationException($"The step {name} sets a timer that nothing handles. Call OnTimer after Process.");
+        KeyTimer timer = byClock ? _clockTimer : _eventTimer;
+        if (due == timer.Get(Key.Span)) return;
+        if (!timer.IsHandled)
+            throw new InvalidOperationException($"The step {name} sets a timer that nothing handles. Call OnTimer after Process.");
         if (!byClock && Trigger.Kind == TriggerKind.Timer && due <= Trigger.Time)
         {
             throw new ArgumentOutOfRangeException(
                 nameof(value), value, $"A timer of {name} would fire for ever. Its handler must set a time after the one that has fired.");
         }
-        if (current is not null) timers.Delete(Key.Span, current.Value, tag: 0, Trigger.Time);
-        if (due is not null) timers.Put(Key.Span, due.Value, tag: 0, [1], Trigger.Time);
+        timer.Set(due);
+    }
+
+    public void SaveTimers()
+    {
+        _eventTimer.Save(Key.Span, Trigger.Time);
+        _clockTimer.Save(Key.Span, Trigger.Time);
     }
 }

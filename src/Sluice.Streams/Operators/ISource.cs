@@ -11,6 +11,9 @@ internal interface ISource
     /// <summary>The serde of that part.</summary>
     object? Deserializer { get; }
 
+    /// <summary>The key of the record that was read last, or null.</summary>
+    object? Key { get; }
+
     /// <summary>Deserializes a record, and returns its time.</summary>
     long Read(in InputRecord record, long partitionTime);
 

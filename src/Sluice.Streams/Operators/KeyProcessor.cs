@@ -12,10 +12,10 @@ internal sealed class KeyProcessor<TKey, TValue, TState, TResult> : IHandlerCall
     private readonly RawStore _store;
     private readonly ProcessPlan<TKey, TState, TResult> _plan;
     private readonly Func<TValue, KeyContext<TKey, TState, TResult>, ValueTask> _onRecord;
-    private readonly HandlerCall _call;
-    private readonly KeyContext<TKey, TState, TResult> _context;
+    private readonly Outlet<TKey, TResult> _outlet;
+    private readonly Func<Call> _createCall;
+    private readonly Call _reused;
     private readonly Queue<(TKey Key, TValue Value, Trigger Trigger)> _waiting = new();
-    private readonly ArrayBufferWriter<byte> _key = new();
     private readonly ArrayBufferWriter<byte> _state = new();
 
     public KeyProcessor(
@@ -25,13 +25,14 @@ internal sealed class KeyProcessor<TKey, TValue, TState, TResult> : IHandlerCall
         ProcessPlan<TKey, TState, TResult> plan,
         Func<TValue, KeyContext<TKey, TState, TResult>, ValueTask> onRecord)
     {
-        (_task, _store, _plan, _onRecord) = (task, store, plan, onRecord);
+        (_task, _store, _plan, _onRecord, _outlet) = (task, store, plan, onRecord, outlet);
         RawStore? timers = null, clockTimers = null;
         if (plan.OnTimer is not null)
         {
             (timers, clockTimers) = (task.State.GetRaw(plan.TimerStore), task.State.GetRaw(plan.ClockTimerStore));
             var byEvents = new DueEntries<TKey>(timers, plan.Keys, () => task.StreamTime.Value, FireTimer);
             task.EventTimeWork.Add(byEvents);
+            task.KeyDeadlines.Add(new KeyDeadline<TKey, TKey>(byEvents, store, plan.Keys, delayMs: 0));
             task.Time.Hold(byEvents.FindFirstTime);
             task.Time.Follow(watermark => task.StreamTime.Raise(Math.Min(watermark, task.Time.FindNextRecord())));
 
@@ -39,10 +40,12 @@ internal sealed class KeyProcessor<TKey, TValue, TState, TResult> : IHandlerCall
             task.ClockWork.Add(byClock);
             task.Time.ClockTimers.Add(byClock.FindFirstTime);
         }
-        _call = new HandlerCall(task, plan.Name, store.Committed.Partition.Partition, timers, clockTimers);
-        _context = new(_call, outlet);
+        _createCall = () => new Call(this, new HandlerCall(task, plan.Name, store.Committed.Partition.Partition, timers, clockTimers));
+        _reused = _createCall();
         task.Handlers.Add(this);
     }
+
+    public bool IsAsync => _plan.IsOnRecordAsync || _plan.IsOnTimerAsync;
 
     public bool HasCalls => _waiting.Count > 0;
 
@@ -52,23 +55,11 @@ internal sealed class KeyProcessor<TKey, TValue, TState, TResult> : IHandlerCall
             _waiting.Enqueue((item.Key.Value, item.Value.Value, new(TriggerKind.Record, item.Time, item.Headers)));
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    public async ValueTask CallNextAsync(CancellationToken cancellationToken)
+    public IHandlerCall TakeNext()
     {
-        (TKey key, TValue value, Trigger trigger) = _waiting.Dequeue();
-        byte[]? stored = Load(key);
-        _call.Begin(_key.WrittenMemory, trigger, cancellationToken);
-        try
-        {
-            if (trigger.Kind == TriggerKind.Record) await _onRecord(value, _context).ConfigureAwait(false);
-            else await _plan.OnTimer!(_context).ConfigureAwait(false);
-            _context.ThrowIfEmitHasFailed();
-            if (Save(stored, trigger.Time) && _plan.StateAsResult is { } toResult) _context.Send(toResult(_context.Current), headers: null);
-        }
-        finally
-        {
-            await _call.EndAsync().ConfigureAwait(false);
-        }
+        Call call = _task.UnitsOverlap ? _createCall() : _reused;
+        call.Cause = _waiting.Dequeue();
+        return call;
     }
 
     public void Clear() => _waiting.Clear();
@@ -79,27 +70,74 @@ internal sealed class KeyProcessor<TKey, TValue, TState, TResult> : IHandlerCall
     private void FireClockTimer(TKey key, Cell timer) =>
         _waiting.Enqueue((key, default!, new(TriggerKind.ClockTimer, Math.Max(timer.Timestamp, _task.StreamTime.Value), Headers.Empty)));
 
-    private byte[]? Load(TKey key)
-    {
-        _key.ResetWrittenCount();
-        _plan.Keys.Serialize(key, _key, new(MessageComponentType.Key, _store.Committed.Partition.Topic));
-        byte[]? stored = _store.TryGet(_key.WrittenSpan, time: 0, tag: 0, out Cell cell) ? cell.Value : null;
-        _context.Load(key, stored is null ? default : new(_store.Deserialize(_plan.States, MessageComponentType.Value, stored)));
-        return stored;
-    }
-
     /// <summary>Returns true if the handler has set or changed the state. Only its bytes show whether it was changed in place.</summary>
-    private bool Save(byte[]? stored, long time)
+    private bool Save(ReadOnlySpan<byte> key, KeyState<TState> state, byte[]? stored, long time)
     {
-        if (!_context.Current.Exists)
+        if (!state.Current.Exists)
         {
-            if (stored is not null) _store.Delete(_key.WrittenSpan, time: 0, tag: 0, time);
+            if (stored is not null) _store.Delete(key, time: 0, tag: 0, time);
             return stored is not null;
         }
         _state.ResetWrittenCount();
-        _plan.States.Serialize(_context.Current.Value, _state, new(MessageComponentType.Value, _store.Committed.Partition.Topic));
-        if (!_context.IsAssigned && _state.WrittenSpan.SequenceEqual(stored)) return false;
-        _store.Put(_key.WrittenSpan, time: 0, tag: 0, _state.WrittenSpan, time);
+        _plan.States.Serialize(state.Current.Value, _state, new(MessageComponentType.Value, _store.Committed.Partition.Topic));
+        if (!state.IsAssigned && _state.WrittenSpan.SequenceEqual(stored)) return false;
+        _store.Put(key, time: 0, tag: 0, _state.WrittenSpan, time);
         return true;
+    }
+
+    private sealed class Call(KeyProcessor<TKey, TValue, TState, TResult> step, HandlerCall call) : IHandlerCall
+    {
+        private readonly KeyContext<TKey, TState, TResult> _context = new(call, step._outlet);
+        private readonly ArrayBufferWriter<byte> _key = new();
+        private byte[]? _stored;
+
+        public (TKey Key, TValue Value, Trigger Trigger) Cause { get; set; }
+
+        public bool IsAsync => Cause.Trigger.Kind == TriggerKind.Record ? step._plan.IsOnRecordAsync : step._plan.IsOnTimerAsync;
+
+        public void Prepare()
+        {
+            RawStore store = step._store;
+            _key.ResetWrittenCount();
+            step._plan.Keys.Serialize(Cause.Key, _key, new(MessageComponentType.Key, store.Committed.Partition.Topic));
+            store.Claim(_key.WrittenSpan);
+            _stored = store.TryGet(_key.WrittenSpan, time: 0, tag: 0, out Cell cell) ? cell.Value : null;
+            Maybe<TState> state = default;
+            if (_stored is not null) state = new(store.Deserialize(step._plan.States, MessageComponentType.Value, _stored));
+            _context.Load(Cause.Key, state);
+            call.Prepare(_key.WrittenMemory, Cause.Trigger);
+        }
+
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+        public async ValueTask InvokeAsync(CancellationToken cancellationToken)
+        {
+            call.Begin(cancellationToken);
+            try
+            {
+                if (Cause.Trigger.Kind == TriggerKind.Record) await step._onRecord(Cause.Value, _context).ConfigureAwait(false);
+                else await step._plan.OnTimer!(_context).ConfigureAwait(false);
+
+                // Where it can, it serializes the state before the scope ends, whose services may have made it.
+                if (!call.IsDetached) SaveAndSend();
+            }
+            finally
+            {
+                await call.EndAsync().ConfigureAwait(false);
+            }
+        }
+
+        public void Complete()
+        {
+            if (call.IsDetached) SaveAndSend();
+        }
+
+        private void SaveAndSend()
+        {
+            (TKey key, _, Trigger trigger) = Cause;
+            _context.FinishEmitting();
+            call.SaveTimers();
+            if (step.Save(_key.WrittenSpan, _context, _stored, trigger.Time) && step._plan.StateAsResult is { } toResult)
+                step._outlet.Send(new(new(key), toResult(_context.Current), trigger.Time, trigger.Headers));
+        }
     }
 }

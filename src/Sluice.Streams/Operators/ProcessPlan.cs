@@ -11,4 +11,9 @@ internal sealed record ProcessPlan<TKey, TState, TResult>(string Name, ISerde<TK
     public Func<Maybe<TState>, Maybe<TResult>>? StateAsResult { get; init; }
 
     public Func<KeyContext<TKey, TState, TResult>, ValueTask>? OnTimer { get; set; }
+
+    /// <summary>Only async handlers run together, so a synchronous one need not be thread-safe.</summary>
+    public bool IsOnRecordAsync { get; set; } = true;
+
+    public bool IsOnTimerAsync { get; set; }
 }

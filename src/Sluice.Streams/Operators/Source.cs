@@ -25,6 +25,8 @@ internal sealed class Source<TKey, TValue>(
         _ => null,
     };
 
+    public object? Key => _item.Key.Exists ? _item.Key.Value : null;
+
     public long Read(in InputRecord record, long partitionTime)
     {
         Maybe<TKey> key = default;

@@ -35,7 +35,7 @@ internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, bool rea
     public long LastRound => _lastRound.Value;
 
     /// <summary>Returns the time of the oldest record, or <see cref="long.MaxValue"/>.</summary>
-    public long FindFirstTime() => _store.TrySeek(EntryId.Min, EventTime.Max, out RawEntry first) ? first.Cell.Time : long.MaxValue;
+    public long FindFirstTime() => _store.FindFirstApplied()?.Time ?? long.MaxValue;
 
     /// <summary>Each watermark begins a round.</summary>
     public void Advance(long watermark) => _lastRound.Raise(watermark);
@@ -58,6 +58,13 @@ internal sealed class UnmatchedRecords(TaskContext task, JoinRule rule, bool rea
     /// <summary>Begins a round if it is time for one. A record of this side has brought the stream time.</summary>
     public void Release(bool isLeft, long streamTime)
     {
+        if (task.UnitsOverlap)
+        {
+            // A unit may then neither lower a mark nor touch other keys, so each record begins a round, which follows it.
+            _lastRound.Raise(streamTime);
+            return;
+        }
+
         // Nothing is awaited at the first start, and after a tool has reset the offsets.
         if (_awaited.Value >= 0 && _awaited.Value > rule.ClosedUpTo(isLeft, streamTime)) return;
         _lastRound.Raise(streamTime);

@@ -6,7 +6,7 @@ using Sluice.Streams.Tasks;
 
 namespace Sluice.Streams.Runtime;
 
-/// <summary>Applies the listeners' rules to the record, timer or closing window at which a task has stopped. Other tasks go on.</summary>
+/// <summary>Applies the listeners' rules to the records, timers and closing windows of a task that fail. Other tasks go on.</summary>
 internal sealed class FailedUnits(StreamsContext context, StreamTask task, TaskCore core, TaskOutput output)
 {
     /// <summary>One record can meet many serdes that need their schemas. One that is never ready must not keep a core busy.</summary>
@@ -19,55 +19,64 @@ internal sealed class FailedUnits(StreamsContext context, StreamTask task, TaskC
 
     // Timers and other inputs can come between two attempts, and fail too.
     private readonly Dictionary<WorkUnit, History> _histories = [];
-    private TimeSpan? _retryAt;
-    private Task? _preparing;
 
     public bool IsBlocked { get; private set; }
 
+    /// <summary>Forgets the units that have succeeded.</summary>
     public void OnProgress()
     {
-        IsBlocked = false;
         if (_histories.Count == 0) return;
-        foreach (WorkUnit unit in _histories.Keys)
+
+        // Among overlapping units, a timer that is tried again goes back to its store, and can wait there for a while.
+        bool keepsDueWork = core.Overlap is not null && core.HasDueWork();
+        HashSet<WorkUnit> unfinished = [.. core.ListUnfinished()];
+        foreach ((WorkUnit unit, History history) in _histories)
         {
-            if (!IsStillWaiting(unit)) _histories.Remove(unit);
+            bool mayComeAgain = keepsDueWork && unit.Key is not null && context.Now - history.RetriedAt < Patience;
+            if (!unfinished.Contains(unit) && !mayComeAgain) _histories.Remove(unit);
         }
+        NoteBlocked();
     }
 
-    /// <summary>Deals with the core's failure, and clears it when the core may run again. Returns true if the unit was given up.</summary>
+    /// <summary>Deals with the core's failures, and clears those whose units may run again. Returns true if a unit was given up.</summary>
     public async ValueTask<bool> HandleAsync(CancellationToken cancellationToken)
     {
         // The stop may be the cause, so the record is left to the next owner.
         if (cancellationToken.IsCancellationRequested || context.HostStopping.IsCancellationRequested) return false;
-        if (context.Now < _retryAt || _preparing is { IsCompleted: false }) return false;
+        bool hasGivenUp = false;
+        foreach (TaskFailure failure in core.ListFailures())
+            hasGivenUp |= await HandleAsync(failure, cancellationToken).ConfigureAwait(false);
+        NoteBlocked();
+        return hasGivenUp;
+    }
 
-        TaskFailure failure = core.Failure!;
-        if (!_histories.TryGetValue(failure.Unit, out History? history)) _histories[failure.Unit] = history = new History(context.Now);
-        if (_retryAt is not null || _preparing is not null)
+    private async ValueTask<bool> HandleAsync(TaskFailure failure, CancellationToken cancellationToken)
+    {
+        if (!_histories.TryGetValue(failure.Unit, out History? history))
+            _histories[failure.Unit] = history = new History(NameUnit(failure.Unit), context.Now);
+        if (context.Now < history.RetryAt || history.Preparing is { IsCompleted: false }) return false;
+        if (history.RetryAt is not null || history.Preparing is not null)
         {
-            Task? prepared = _preparing;
-            (_retryAt, _preparing) = (null, null);
+            Task? prepared = history.Preparing;
+            (history.RetryAt, history.Preparing, history.RetriedAt) = (null, null, context.Now);
             if (prepared is { IsCompletedSuccessfully: false }) Block(history, prepared.Exception?.InnerException ?? failure.Exception);
-            else core.Retry();
+            else core.Retry(failure);
             return false;
         }
         if (failure.Exception is NotReadyException missing)
         {
             if (++history.Preparations % MaxPreparations == 0) Block(history, missing);
-            else _preparing = Task.Run(() => missing.PrepareAsync(cancellationToken), cancellationToken);
+            else history.Preparing = Task.Run(() => missing.PrepareAsync(cancellationToken), cancellationToken);
             return false;
         }
 
         history.Attempts++;
         if (!await TryGiveUpAsync(failure, history, cancellationToken).ConfigureAwait(false)) return false;
-        if (failure.Record is not null) output.Tally.Counts[Counter.Processed]++;
-        core.Skip();
-        OnProgress();
+        _histories.Remove(failure.Unit);
         return true;
     }
 
-    private bool IsStillWaiting(WorkUnit unit) => unit.Key is null
-        && core.Inputs.Any(input => input.Topic == unit.Source && input.Count > 0 && input.Head.Offset == unit.Position);
+    private void NoteBlocked() => IsBlocked = _histories.Values.Any(static history => history.IsBlocked);
 
     private async ValueTask<bool> TryGiveUpAsync(TaskFailure failure, History history, CancellationToken cancellationToken)
     {
@@ -75,16 +84,18 @@ internal sealed class FailedUnits(StreamsContext context, StreamTask task, TaskC
         switch (Choose(failure, history.Attempts))
         {
             case FailureStep.RetryInPlace:
-                TimeSpan wait = Postpone(RetryRules.WaitInPlace(_options, history.Waits++));
-                IsBlocked = _retryAt - history.Since > Patience;
-                context.Log.UnitIsRetried(NameUnit(), wait, cause.Message);
+                TimeSpan wait = Postpone(history, RetryRules.WaitInPlace(_options, history.Waits++));
+                history.IsBlocked = history.RetryAt - history.Since > Patience;
+                context.Log.UnitIsRetried(history.Name, wait, cause.Message);
                 return false;
             case FailureStep.Skip:
-                output.Tally.Counts[Counter.Failed]++;
-                context.Log.UnitIsSkipped(NameUnit(), cause);
+                context.Log.UnitIsSkipped(history.Name, cause);
+                Skip(failure, letter: null);
                 return true;
+            case FailureStep.StopHost when core.Overlap?.Order.First != failure.Open:
+                return false; // The units before it complete first, so that the next start begins with it.
             case FailureStep.StopHost:
-                throw RuntimeErrors.RecordStopsHost(NameUnit(), cause);
+                throw RuntimeErrors.RecordStopsHost(history.Name, cause);
             case FailureStep.DeadLetter when failure.Record is not null: // A timer or a window has nothing that could be replayed.
                 return await TryDeadLetterAsync(failure, cause, history, cancellationToken).ConfigureAwait(false);
             default:
@@ -98,9 +109,8 @@ internal sealed class FailedUnits(StreamsContext context, StreamTask task, TaskC
         try
         {
             OutputRecord letter = await _deadLetters.CreateAsync(failure, cause, history.Attempts, cancellationToken).ConfigureAwait(false);
-            output.Records.Add(letter);
-            output.Tally.Counts[Counter.DeadLettered]++;
-            context.Log.UnitIsDeadLettered(NameUnit(), letter.Topic, cause);
+            context.Log.UnitIsDeadLettered(history.Name, letter.Topic, cause);
+            Skip(failure, letter);
             return true;
         }
         catch (KafkaException refusal)
@@ -109,6 +119,13 @@ internal sealed class FailedUnits(StreamsContext context, StreamTask task, TaskC
             return false;
         }
     }
+
+    private void Skip(TaskFailure failure, OutputRecord? letter) => core.Skip(failure, () =>
+    {
+        if (letter is { } record) output.Records.Add(record);
+        output.Tally.Counts[letter is null ? Counter.Failed : Counter.DeadLettered]++;
+        if (failure.Record is not null) output.Tally.Counts[Counter.Processed]++;
+    });
 
     private FailureStep Choose(TaskFailure failure, int attempts)
     {
@@ -142,28 +159,38 @@ internal sealed class FailedUnits(StreamsContext context, StreamTask task, TaskC
 
     private void Block(History history, Exception cause)
     {
-        (IsBlocked, context.Tally.LastError) = (true, cause);
-        TimeSpan wait = Postpone(RetryRules.WaitBlocked(_options, history.Waits++));
-        context.Log.UnitBlocksTask(NameUnit(), wait, cause);
+        (history.IsBlocked, context.Tally.LastError) = (true, cause);
+        TimeSpan wait = Postpone(history, RetryRules.WaitBlocked(_options, history.Waits++));
+        context.Log.UnitBlocksTask(history.Name, wait, cause);
     }
 
-    private TimeSpan Postpone(TimeSpan wait)
+    private TimeSpan Postpone(History history, TimeSpan wait)
     {
-        context.Tally.Counts[Counter.Retries]++;
-        _retryAt = context.Now + wait;
+        Interlocked.Increment(ref context.Tally.Counts[Counter.Retries]);
+        history.RetryAt = context.Now + wait;
         return wait;
     }
 
-    private string NameUnit()
+    private string NameUnit(WorkUnit unit)
     {
-        (string source, long position, string? key) = core.Failure!.Unit;
+        (string source, long position, string? key) = unit;
         return key is null
             ? $"In {context.Id}, the record {source}-{task.Partition}@{position}"
             : $"In {task.Name}, a timer or window of {source} for {EventTime.ToDate(position):u}";
     }
 
-    private sealed class History(TimeSpan since)
+    private sealed class History(string name, TimeSpan since)
     {
+        public string Name => name;
+
+        public bool IsBlocked { get; set; }
+
+        public TimeSpan? RetryAt { get; set; }
+
+        public TimeSpan RetriedAt { get; set; }
+
+        public Task? Preparing { get; set; }
+
         public TimeSpan Since => since;
 
         public int Attempts { get; set; }

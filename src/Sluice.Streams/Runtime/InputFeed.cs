@@ -106,9 +106,10 @@ internal sealed class InputFeed
 
     public void Throttle()
     {
-        // Sorting begins and ends only while no record waits.
-        bool mustDrain = _isPaused || Sorts != (Sorter is not null);
-        bool isFull = mustDrain ? Input.Count > 0 : Input.Count >= MaxRecords || Input.Count * _recordBytes >= MaxBytes;
+        bool isFull = _isPaused ? Input.Waiting > 0 : Input.Waiting >= MaxRecords || Input.Waiting * _recordBytes >= MaxBytes;
+
+        // Sorting begins and ends only while the task has no record.
+        isFull |= Sorts != (Sorter is not null) && Input.Count > 0;
         isFull |= Sorts && IsOverfull && Watermarks.Next is null;
         if (isFull == _isPaused) return;
         _isPaused = isFull;

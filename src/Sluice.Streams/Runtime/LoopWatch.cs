@@ -3,7 +3,7 @@ using Sluice.Streams.State;
 
 namespace Sluice.Streams.Runtime;
 
-/// <summary>Tells other threads how the loop is doing. It takes no lock, so it also answers while a handler hangs.</summary>
+/// <summary>Tells other threads how the loop is doing. It never waits for the loop, so it also answers while a handler hangs.</summary>
 internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Upkeep upkeep, StateFolder folder)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -23,8 +23,10 @@ internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Upkeep up
     /// <summary>True while somebody waits for the loop to be idle. Then it doesn't wait for its commit interval.</summary>
     public bool IsAwaited => Volatile.Read(ref _waiters) > 0;
 
-    /// <summary>True if the loop has been busy for so long that its group gives the tasks to others.</summary>
-    public bool Hangs => (context.Now - _tickedAt).TotalMilliseconds > (context.Options.Consumer.MaxPollIntervalMs ?? 300_000);
+    /// <summary>True if the loop or a handler has been busy for longer than a group waits for a member.</summary>
+    public bool Hangs => BusyTime.TotalMilliseconds > (context.Options.Consumer.MaxPollIntervalMs ?? 300_000);
+
+    private TimeSpan BusyTime => TimeSpan.FromTicks(Math.Max((context.Now - _tickedAt).Ticks, context.Slots.LongestCall.Ticks));
 
     public long BeginTurn() => Interlocked.Increment(ref _turn);
 
@@ -92,7 +94,7 @@ internal sealed class LoopWatch(StreamsContext context, TaskSet tasks, Upkeep up
     /// <summary>Returns a sentence about the first setback, or null. It quotes no exception, because that may quote a record.</summary>
     public string? FindSetback()
     {
-        if (context.Now - _tickedAt > Patience) return $"A handler or a commit has taken more than {Patience.Seconds} seconds so far.";
+        if (BusyTime > Patience) return $"A handler or a commit has taken more than {Patience.Seconds} seconds so far.";
         if (_trouble is { } action && context.Now - _troubleAt < Echo) return $"The application can't {action}. Its log says why.";
         if (context.Assignor is { Orders: not null, IsConfirmed: false }) return "The instance has lost contact with its group.";
         if (Array.Find(tasks.All, static task => task.Problem is not null) is { } failed)

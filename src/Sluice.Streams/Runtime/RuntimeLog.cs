@@ -50,6 +50,13 @@ internal static partial class RuntimeLog
         "The task {Task} has state, but no committed offsets. If they have expired or were deleted, records may be counted twice.")]
     public static partial void StateHasNoOffsets(this ILogger log, string task);
 
+    [LoggerMessage(
+        9570,
+        LogLevel.Warning,
+        "The task {Task} handles one record at a time despite Concurrency, because the step {Step} depends on time and reads another "
+        + "such step. To run its keys together, call Repartition between the two.")]
+    public static partial void KeysRunInTurn(this ILogger log, string task, string step);
+
     [LoggerMessage(9514, LogLevel.Warning, "The application {Application} has not stopped in time. What it has not committed is repeated.")]
     public static partial void StopWasCutShort(this ILogger log, string application);
 

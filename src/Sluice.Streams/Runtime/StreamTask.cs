@@ -15,6 +15,7 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
     private CancellationTokenSource? _cancellation;
     private Task<TaskStart?>? _background;
     private volatile TaskRun? _run;
+    private Task _oldCalls = Task.CompletedTask;
     private TimeSpan _startedAt;
     private int _failures; // in a row
 
@@ -43,6 +44,9 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
     /// <summary>True if it has failed twice in a row, so that it may be the cause.</summary>
     public bool IsSuspect => _failures >= 2;
 
+    /// <inheritdoc cref="StateException.IsKeyShared"/>
+    public bool HasSharedKeys { get; private set; }
+
     /// <summary>Makes it active with these inputs, or a standby if there are none.</summary>
     public void Assign(TopicPartition[] inputs)
     {
@@ -57,6 +61,7 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
     public void Restart(Exception cause)
     {
         Problem = cause;
+        HasSharedKeys |= cause is StateException { IsKeyShared: true };
         Begin(StreamsContext.Backoff(_failures++));
     }
 
@@ -100,6 +105,7 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
 
     private async Task EndRoleAsync()
     {
+        if (_run?.Overlap is { } units) _oldCalls = units.Calls.CancelAsync();
         _run = null;
         Task background = _background ?? Task.CompletedTask;
         using CancellationTokenSource? cancellation = _cancellation;
@@ -110,6 +116,7 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
     private async Task<TaskStart?> WorkAsync(Task earlier, TimeSpan delay, TopicPartition[] inputs, CancellationToken cancellationToken)
     {
         await earlier.ConfigureAwait(false);
+        await _oldCalls.WaitAsync(cancellationToken).ConfigureAwait(false); // A key must not have two calls at once.
         await Task.Delay(delay, context.Time, cancellationToken).ConfigureAwait(false);
         if (inputs.Length > 0)
             return await TaskStart.PrepareAsync(context, consumer, this, inputs, cancellationToken).ConfigureAwait(false);

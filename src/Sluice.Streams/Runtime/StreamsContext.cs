@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Sluice.Hosting;
 using Sluice.Producing;
 using Sluice.Streams.Assignment;
+using Sluice.Streams.Tasks;
 using Sluice.Streams.Topologies;
 
 namespace Sluice.Streams.Runtime;
@@ -29,6 +30,8 @@ internal sealed record StreamsContext(
     public StreamsAssignor Assignor { get; } = new(Time);
 
     public PartitionerCheck Partitioners { get; } = new(Topology, Options);
+
+    public CallSlots Slots { get; } = new(Options.Concurrency, Time);
 
     public InstanceTally Tally { get; } = new(Log, Time);
 

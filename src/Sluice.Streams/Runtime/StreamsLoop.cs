@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Sluice.Streams.State;
 
 namespace Sluice.Streams.Runtime;
@@ -8,15 +9,21 @@ namespace Sluice.Streams.Runtime;
 /// </summary>
 internal sealed class StreamsLoop : IAsyncDisposable
 {
+    private const int BatchesPerTask = 4;
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Only records end the consumer's wait. A restore that ends, or an empty fetch, is noticed after this time.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>How long a stop or a rebalance waits for the calls that run beside tasks. The next owner repeats the rest.</summary>
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(10);
+
     private readonly StreamsContext _context;
     private readonly RawConsumer _consumer;
     private readonly TransactionWriter _writer;
     private readonly Upkeep _upkeep;
+    private readonly TaskTurns _turns;
     private readonly CancellationToken _aborting;
     private readonly RawResult[] _records = new RawResult[1024];
     private TimeSpan _commitDue;
@@ -32,6 +39,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
         _writer = new TransactionWriter(context, _consumer, folder.Id);
         Tasks = new TaskSet(context, _consumer, folder);
         _upkeep = new Upkeep(context, topics, folder, Tasks);
+        _turns = new TaskTurns(context.Options.Parallelism, aborting);
         Watch = new LoopWatch(context, Tasks, _upkeep, folder);
     }
 
@@ -59,6 +67,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested && !_aborting.IsCancellationRequested)
         {
+            await DrainAsync(Tasks.All).ConfigureAwait(false);
             await CommitAsync().ConfigureAwait(false);
         }
     }
@@ -81,11 +90,45 @@ internal sealed class StreamsLoop : IAsyncDisposable
     private async Task OnRemovedAsync(IReadOnlyList<TopicPartition> partitions, bool isLost)
     {
         if (_hasEnded) return;
-        if (!isLost) await CommitAsync().ConfigureAwait(false);
+        if (!isLost)
+        {
+            await DrainAsync(Array.FindAll(Tasks.All, task => task.Inputs.Any(partitions.Contains))).ConfigureAwait(false);
+            await CommitAsync().ConfigureAwait(false);
+        }
         Tasks.OnRemoved(partitions, isLost);
     }
 
+    /// <summary>Lets tasks that are about to end complete the units that they have started.</summary>
+    private async Task DrainAsync(StreamTask[] tasks)
+    {
+        tasks = Array.FindAll(tasks, static task => task.Run?.Overlap is not null);
+        foreach (StreamTask task in tasks) task.Run!.Overlap!.IsDraining = true;
+        TimeSpan end = _context.Now + DrainTimeout;
+        while (_context.Now < end)
+        {
+            if (await RunSlicesAsync(tasks, _aborting).ConfigureAwait(false)) continue;
+            if (!Array.Exists(tasks, static task => task.Run is { Overlap.CanAdvance: true })) return;
+            await _context.Slots.WaitForNewsAsync(ShortWait, _aborting).ConfigureAwait(false);
+        }
+    }
+
     private async ValueTask ReadAsync(TimeSpan wait, CancellationToken stopping)
+    {
+        // The consumer's wait would not end when a call returns.
+        if (wait > TimeSpan.Zero && _context.Slots.ExpectsNews)
+        {
+            await _context.Slots.WaitForNewsAsync(ShortWait, stopping).ConfigureAwait(false);
+            wait = TimeSpan.Zero;
+        }
+
+        // A batch is of one partition. To work together, several tasks must have records.
+        bool worksTogether = _context.Options is { Parallelism: > 1 } or { Concurrency: > 1 };
+        int batches = worksTogether ? 1 + (BatchesPerTask * Tasks.All.Length) : 1;
+        while (batches-- > 0 && await ReadBatchAsync(wait, stopping).ConfigureAwait(false)) wait = TimeSpan.Zero;
+    }
+
+    /// <summary>Returns true if it has got records.</summary>
+    private async ValueTask<bool> ReadBatchAsync(TimeSpan wait, CancellationToken stopping)
     {
         try
         {
@@ -93,11 +136,15 @@ internal sealed class StreamsLoop : IAsyncDisposable
             if (!_writer.IsOpen) await _writer.OpenAsync(stopping).ConfigureAwait(false);
             int count = await _consumer.ConsumeManyAsync(_records, wait, stopping).ConfigureAwait(false);
             _failures = 0;
-            if (count == 0) return;
+            if (count == 0) return false;
             _context.Partitioners.Observe(_records.AsSpan(0, count), _context.PartitionCounts);
             TopicPartition id = _records[0].TopicPartition;
             TaskRun run = Tasks.Find(id)?.Run ?? throw new InvalidOperationException($"{id} was read although its task doesn't run.");
-            run.Feeds.First(feed => feed.Id == id).Add(_records.AsSpan(0, count));
+            InputFeed feed = run.Feeds.First(feed => feed.Id == id);
+            bool hadRecords = feed.Input.Waiting > 0;
+            feed.Add(_records.AsSpan(0, count));
+            if (hadRecords) feed.Throttle();
+            return true;
         }
         catch (ConsumeException failure) when (failure.Position is { } position && Tasks.Find(position.TopicPartition) is { } task)
         {
@@ -110,39 +157,44 @@ internal sealed class StreamsLoop : IAsyncDisposable
             _upkeep.Hurry();
             await Task.Delay(StreamsContext.Backoff(_failures++), _context.Time, stopping).ConfigureAwait(false);
         }
+        return false;
     }
 
     private async ValueTask<bool> WorkAsync(CancellationToken stopping)
     {
-        bool hasWorked = false;
-        long pendingBytes = 0;
-        foreach (StreamTask task in Tasks.All)
-        {
-            stopping.ThrowIfCancellationRequested();
-            if (task.Run is not { } run) continue;
-            try
-            {
-                hasWorked |= await run.WorkAsync(_aborting).ConfigureAwait(false);
-                pendingBytes += run.Output.PendingBytes;
-            }
-            catch (StateException failure)
-            {
-                Restart(task, $"use the state of {task.Name}", failure);
-            }
-            catch (StreamsFailedException)
-            {
-                await CommitAsync().ConfigureAwait(false); // The next start begins with the record that stops the host.
-                throw;
-            }
-            if (pendingBytes <= StreamsContext.MaxPendingBytes) continue;
-            await CommitAsync().ConfigureAwait(false);
-            pendingBytes = 0;
-        }
+        bool hasWorked = await RunSlicesAsync(Tasks.All, stopping).ConfigureAwait(false);
         foreach (StreamTask task in Tasks.All) Array.ForEach(task.Run?.Feeds ?? [], static feed => feed.Throttle());
         bool isAwaited = !hasWorked
             && (Watch.IsAwaited || Array.Exists(Tasks.All, static task => task.Run is { Watermarks.IsAhead: true }));
-        if (_context.Now >= _commitDue || isAwaited) await CommitAsync().ConfigureAwait(false);
+        if (_context.Now < _commitDue && !isAwaited) return hasWorked;
+
+        StreamTask[] merging = Array.FindAll(Tasks.All, static task => task.Run?.ReleaseMergedUpdates() == true);
+        hasWorked |= await RunSlicesAsync(merging, stopping).ConfigureAwait(false);
+        await CommitAsync().ConfigureAwait(false);
         return hasWorked;
+    }
+
+    /// <summary>Gives each task a time slice, and returns true if one has worked.</summary>
+    private async ValueTask<bool> RunSlicesAsync(StreamTask[] tasks, CancellationToken stopping)
+    {
+        _turns.Begin(tasks);
+        do
+        {
+            await _turns.RunAsync(stopping).ConfigureAwait(false);
+            Exception? fatal = null;
+            while (_turns.Failures.TryDequeue(out var failed))
+            {
+                if (failed.Cause is StateException) Restart(failed.Task, $"use the state of {failed.Task.Name}", failed.Cause);
+                else fatal ??= failed.Cause;
+            }
+
+            // The next start begins with the record that stops the host.
+            if (fatal is not null || _turns.IsFull) await CommitAsync().ConfigureAwait(false);
+            if (fatal is not null) ExceptionDispatchInfo.Throw(fatal);
+            stopping.ThrowIfCancellationRequested();
+        }
+        while (_turns.IsFull);
+        return _turns.HasWorked;
     }
 
     /// <summary>Ends a turn without work, and returns how long to wait for records.</summary>

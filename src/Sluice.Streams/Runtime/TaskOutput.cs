@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Sluice.Streams.Hosting;
 using Sluice.Streams.State;
 using Sluice.Streams.Tasks;
@@ -24,13 +23,12 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
 
     private readonly int _maxRecordBytes = context.Options.Producer.MaxRequestSize ?? (1 << 20);
     private readonly List<DroppedRecord> _drops = []; // of the current unit
+    private readonly RecordObservation _observation = new(context, consumer, task.Partition);
     private TaskInput? _input; // of the last record
     private long _offset; // of the current unit, or -1 if that is no record
     private bool _isMisplaced;
     private int _recordsBefore;
     private long _sliceEndMs;
-    private long? _startedAt;
-    private Activity? _span;
 
     /// <summary>Results, records for repartition topics, and dead letters.</summary>
     public OutputBuffer Records { get; } = new();
@@ -50,8 +48,31 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
     public void Send(in OutputRecord record)
     {
         ThrowIfTooLarge(record.Topic, (long)(record.Key?.Length ?? 0) + (record.Value?.Length ?? 0));
-        if (_span is null) Records.Add(record);
-        else Records.Add(record with { Headers = TraceContext.Add(record.Headers, _span)! });
+        if (_observation.Span is { } span) Records.Add(record with { Headers = TraceContext.Add(record.Headers, span)! });
+        else Records.Add(record);
+    }
+
+    public OutputRecord Prepare(in OutputRecord record, IObservation? observation)
+    {
+        ThrowIfTooLarge(record.Topic, (long)(record.Key?.Length ?? 0) + (record.Value?.Length ?? 0));
+        return observation?.Span is { } span ? record with { Headers = TraceContext.Add(record.Headers, span)! } : record;
+    }
+
+    public IObservation? Observe(TaskInput input, in InputRecord record)
+    {
+        if (!StreamsTelemetry.ObservesRecords) return null;
+        var observation = new RecordObservation(context, consumer, task.Partition);
+        observation.Begin(input.Topic, record);
+        return observation;
+    }
+
+    public void Accept(OpenUnit unit)
+    {
+        if (unit.Input is { } input) NoteRecord(input, unit.Record);
+        else StartedWork();
+        foreach (OutputRecord record in unit.Outputs) Records.Add(record);
+        _drops.AddRange(unit.Drops);
+        Finished(exception: null);
     }
 
     public void Write(TopicPartition changelog, ReadOnlyMemory<byte> key, byte[]? value, long timestamp)
@@ -67,9 +88,8 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
 
     public void Started(TaskInput input, in InputRecord record)
     {
-        (_input, _recordsBefore, _offset) = (input, Records.Count, record.Offset);
-        _isMisplaced = record.Key is { } key && IsMisplaced(input.Topic, key.Span);
-        if (StreamsTelemetry.ObservesRecords) BeginObserving(record);
+        NoteRecord(input, record);
+        if (StreamsTelemetry.ObservesRecords) _observation.Begin(input.Topic, record);
     }
 
     public void Finished(Exception? exception)
@@ -85,7 +105,7 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
             for (int i = 0; i < _drops.Count; i++) Tally.OnDropped(_drops[i]);
         }
         _drops.Clear();
-        if (_startedAt is { } startedAt) EndObserving(startedAt, exception);
+        _observation.End(exception);
     }
 
     public void OnCommitted()
@@ -112,40 +132,9 @@ internal sealed class TaskOutput(StreamsContext context, RawConsumer consumer, S
         return false;
     }
 
-    // An observer's exception must not count as a failure of the record.
-#pragma warning disable CA1031
-    private void BeginObserving(in InputRecord record)
+    private void NoteRecord(TaskInput input, in InputRecord record)
     {
-        _startedAt = context.Time.GetTimestamp();
-        try
-        {
-            _span = consumer.StartProcessing(new RawResult
-            {
-                Topic = _input!.Topic,
-                Partition = task.Partition,
-                Offset = record.Offset,
-                Headers = record.Headers,
-                IsTombstone = record.Value is null,
-            });
-        }
-        catch (Exception failure)
-        {
-            context.OnTrouble("start a span", failure);
-        }
+        (_input, _recordsBefore, _offset) = (input, Records.Count, record.Offset);
+        _isMisplaced = record.Key is { } key && IsMisplaced(input.Topic, key.Span);
     }
-
-    private void EndObserving(long startedAt, Exception? exception)
-    {
-        Activity? span = _span;
-        (_span, _startedAt) = (null, null);
-        try
-        {
-            StreamsTelemetry.OnProcessed(context.Id, _input!.Topic, span, context.Time.GetElapsedTime(startedAt), exception);
-        }
-        catch (Exception failure)
-        {
-            context.OnTrouble("report a span or a duration", failure);
-        }
-    }
-#pragma warning restore CA1031
 }

@@ -18,6 +18,7 @@ internal sealed class TaskRun
         Output = new TaskOutput(context, consumer, task);
         task.State.CheckSizesWith((changelog, bytes) => Output.ThrowIfTooLarge(changelog, bytes));
         _core = new TaskCore(task.Part, task.State, Output, context.Services, context.Time);
+        if (context.Options.Concurrency > 1 && _core.HasAsyncHandlers) _core.AllowOverlap(context.Slots, CountOpenUnits());
         Failures = new FailedUnits(context, task, _core, Output);
         Feeds =
         [
@@ -47,27 +48,38 @@ internal sealed class TaskRun
     /// <summary>True if records wait, for example until another input is known to be at its end.</summary>
     public bool HasRecords => Array.Exists(Feeds, static feed => feed.Input.Count > 0);
 
-    public bool IsAtEnd => _core.Failure is null && Array.TrueForAll(Feeds, static feed => feed.IsAtEnd);
+    public bool HasWaitingRecords => Array.Exists(Feeds, static feed => feed.Input.Waiting > 0);
+
+    /// <inheritdoc cref="TaskCore.Overlap"/>
+    public OverlappingUnits? Overlap => _core.Overlap;
+
+    private bool HasUnfinishedUnits => _core.Failure is not null || Overlap is { Order.IsEmpty: false };
+
+    public bool IsAtEnd => !HasUnfinishedUnits && Array.TrueForAll(Feeds, static feed => feed.IsAtEnd);
 
     /// <summary>Works for one time slice. Returns false if there was nothing to do.</summary>
     public async ValueTask<bool> WorkAsync(CancellationToken cancellationToken)
     {
-        foreach (InputFeed feed in Feeds) feed.Refresh();
+        // While it drains, the consumer may have given up its partitions.
+        if (Overlap is not { IsDraining: true }) Array.ForEach(Feeds, static feed => feed.Refresh());
         Watermarks.BeforeSlice();
         Output.BeginSlice();
         bool hasWorked = false;
         do
         {
             hasWorked |= await _core.RunAsync(int.MaxValue, cancellationToken).ConfigureAwait(false) > 0;
-            if (_core.Failure is null) break;
+            if (_core.Failure is null || Overlap is { IsDraining: true }) break;
             hasWorked |= await Failures.HandleAsync(cancellationToken).ConfigureAwait(false);
         }
         while (_core.Failure is null && !Output.ShouldYield);
-        Watermarks.AfterSlice(isBusy: _core.Failure is not null || (hasWorked && Output.ShouldYield));
+        Watermarks.AfterSlice(isBusy: HasUnfinishedUnits || (hasWorked && Output.ShouldYield));
         _hasWorked |= hasWorked;
-        if (hasWorked && _core.Failure is null) Failures.OnProgress();
+        if (hasWorked && (_core.Failure is null || Overlap is not null)) Failures.OnProgress();
         return hasWorked;
     }
+
+    /// <inheritdoc cref="TaskCore.ReleaseMergedUpdates"/>
+    public bool ReleaseMergedUpdates() => _core.ReleaseMergedUpdates();
 
     /// <summary>Notes where the broker has put the last of so many records of the open transaction.</summary>
     public void OnChangesWritten(string changelog, int records, long lastOffset)
@@ -108,5 +120,13 @@ internal sealed class TaskRun
         Owner.State.Commit(changelog => _lastWritten[changelog.Topic]);
         Owner.State.Maintain();
         if (hasMoved) Owner.OnProgress();
+    }
+
+    /// <summary>With one open unit, its calls still run beside those of other tasks.</summary>
+    private int CountOpenUnits()
+    {
+        if (OverlapRule.FindObstacle(Owner.Part) is not { } step) return Owner.HasSharedKeys ? 1 : _context.Slots.MaxOpenUnits;
+        _context.Log.KeysRunInTurn(Owner.Name, step.Stores[0].Name);
+        return 1;
     }
 }

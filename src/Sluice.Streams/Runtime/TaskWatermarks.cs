@@ -90,7 +90,7 @@ internal sealed class TaskWatermarks : IRecordGate
     {
         foreach (InputFeed feed in _awaited)
         {
-            if (feed.Input.Count > 0) continue;
+            if (feed.Input.Waiting > 0) continue;
             long time = feed.Input.IsLoadedFirst ? long.MaxValue - 1 : input.HeadTime;
             if (WatermarkRule.MayBringOlder(feed.Watermarks.Current, feed.OldestHeldTime, time, input.Head.Poll)) return IsHeldBack = true;
         }

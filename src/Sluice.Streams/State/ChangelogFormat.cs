@@ -9,6 +9,7 @@ namespace Sluice.Streams.State;
 /// Window, JoinBuffer  key, int64 time, int32 tag
 /// Session             key, int64 end, int64 start
 /// Unmatched           int64 time, int8 side, key
+/// Merged              key, int64 due, int64 event time (not in Kafka Streams)
 /// </code>
 /// </summary>
 internal static class ChangelogFormat
@@ -17,7 +18,7 @@ internal static class ChangelogFormat
     public static int ExtraBytes(StoreKind kind) => kind switch
     {
         StoreKind.KeyValue => 0,
-        StoreKind.Session => 16,
+        StoreKind.Session or StoreKind.Merged => 16,
         StoreKind.Unmatched => 9,
         _ => 12,
     };
@@ -36,7 +37,7 @@ internal static class ChangelogFormat
 
         Span<byte> suffix = into[id.Key.Length..];
         BinaryPrimitives.WriteInt64BigEndian(suffix, id.Time);
-        if (kind == StoreKind.Session) BinaryPrimitives.WriteInt64BigEndian(suffix[8..], id.Tag);
+        if (kind is StoreKind.Session or StoreKind.Merged) BinaryPrimitives.WriteInt64BigEndian(suffix[8..], id.Tag);
         else BinaryPrimitives.WriteInt32BigEndian(suffix[8..], (int)id.Tag);
     }
 
@@ -50,7 +51,7 @@ internal static class ChangelogFormat
         int length = key.Length - ExtraBytes(kind);
         long time = BinaryPrimitives.ReadInt64BigEndian(key.AsSpan(length));
         ReadOnlySpan<byte> rest = key.AsSpan(length + 8);
-        long tag = kind == StoreKind.Session ? BinaryPrimitives.ReadInt64BigEndian(rest) : BinaryPrimitives.ReadInt32BigEndian(rest);
+        long tag = rest.Length == sizeof(long) ? BinaryPrimitives.ReadInt64BigEndian(rest) : BinaryPrimitives.ReadInt32BigEndian(rest);
         bool isPossible = kind switch
         {
             StoreKind.Window => tag == 0,

@@ -4,8 +4,9 @@ namespace Sluice.Streams.State;
 internal sealed class RawStore
 {
     private readonly ChangeBuffer _changes;
-    private readonly Overlay _entries;
     private readonly List<Cell> _found = [];
+    private Overlay _entries;
+    private DraftLayer? _drafts;
     private byte[] _changelogKey = [];
 
     // No entry has a lower id. So asking for due timers costs nothing, and passes no tombstone twice.
@@ -28,6 +29,9 @@ internal sealed class RawStore
 
     /// <summary>Gets the key and the timestamp of each value that is set, if the store's keys expire.</summary>
     public Action<ReadOnlySpan<byte>, long>? OnPut { get; set; }
+
+    /// <summary>True if most entries are deleted before they are committed. The changelog then gets no tombstones for these.</summary>
+    public bool IsShortLived { get; set; }
 
     public long PendingBytes => _changes.Entries.HeapBytes;
 
@@ -53,12 +57,22 @@ internal sealed class RawStore
         return isFound && entry.Cell.Time <= to;
     }
 
+    /// <summary>Returns an id that no entry of the open transaction is before, whatever the drafts delete. Null if all is empty.</summary>
+    public EntryId? FindFirstApplied()
+    {
+        EntryId first = TrySeek(EntryId.Min, long.MaxValue - 1, out RawEntry entry) ? entry.Id : EntryId.Max;
+        if (_drafts is not null && _drafts.Entries.TrySeek(EntryId.Min, out entry) && entry.Id.CompareTo(first) < 0) first = entry.Id;
+        return first.Time == long.MaxValue ? null : first;
+    }
+
     public void Put(ReadOnlySpan<byte> key, long time, long tag, ReadOnlySpan<byte> value, long timestamp)
     {
         OnPut?.Invoke(key, timestamp);
         int keyBytes = key.Length + ChangelogFormat.ExtraBytes(Committed.Description.Kind);
         CheckSize?.Invoke(Committed.Partition.Topic, (long)keyBytes + value.Length);
-        EntryId id = _changes.Set(key, time, tag, timestamp, value, isTombstone: false);
+        EntryId id = _drafts is null
+            ? _changes.Set(key, time, tag, timestamp, value, isTombstone: false)
+            : WriteDraft(key.ToArray(), new Cell(time, tag, timestamp, value.ToArray()));
         if (id.CompareTo(_floor) < 0) _floor = id;
     }
 
@@ -69,8 +83,33 @@ internal sealed class RawStore
         Put(key, time, earlier.Count == 0 ? 0 : earlier[^1].Tag + 1, value, time);
     }
 
-    public void Delete(ReadOnlySpan<byte> key, long time, long tag, long timestamp) =>
-        _changes.Set(key, time, tag, timestamp, [], isTombstone: true);
+    public void Delete(ReadOnlySpan<byte> key, long time, long tag, long timestamp)
+    {
+        if (_drafts is null) _changes.Set(key, time, tag, timestamp, [], isTombstone: true);
+        else WriteDraft(key.ToArray(), new Cell(time, tag, timestamp, Value: null));
+    }
+
+    /// <summary>Until the next abort, each write is a draft in the journal of the running unit.</summary>
+    public void UseDrafts(Func<StoreJournal> findJournal)
+    {
+        _drafts = new DraftLayer(Committed.Description, findJournal);
+        _entries = new Overlay(_drafts.Entries, new Overlay(_changes.Entries, Committed));
+    }
+
+    /// <summary>Says that the running unit has read a key, and may change it after a call.</summary>
+    public void Claim(ReadOnlySpan<byte> key) => _drafts?.Claim(key.ToArray());
+
+    public void ApplyDraft(byte[] key, in Cell cell)
+    {
+        _changes.Set(key, cell.Time, cell.Tag, cell.Timestamp, cell.Value, isTombstone: cell.Value is null);
+        _drafts!.Forget(key, cell);
+    }
+
+    public void UndoDraft(byte[] key, in Cell before)
+    {
+        _drafts!.Undo(key, before);
+        _floor = EntryId.Min;
+    }
 
     public void BeginRecord() => _changes.BeginRecord();
 
@@ -83,6 +122,7 @@ internal sealed class RawStore
     /// <summary>Writes one record for each changed entry, however often it was changed.</summary>
     public void WriteChanges(IChangelogWriter writer)
     {
+        if (IsShortLived) RemoveNeedlessTombstones();
         StoreKind kind = Committed.Description.Kind;
         foreach (Row row in _changes.Entries.Rows)
         {
@@ -107,6 +147,24 @@ internal sealed class RawStore
     public void Abort()
     {
         _changes.Clear();
-        _floor = EntryId.Min;
+        (_floor, _drafts, _entries) = (EntryId.Min, null, new Overlay(_changes.Entries, Committed));
+    }
+
+    private EntryId WriteDraft(byte[] key, in Cell cell)
+    {
+        // If no earlier draft has the entry, an undo removes it from the layer, whatever it is set to.
+        Cell before = _drafts!.Entries.TryGet(key, cell.Time, cell.Tag, out Cell earlier) ? earlier : cell;
+        _drafts.Write(key, cell);
+        _drafts.Journal.OnWritten(this, key, before, cell);
+        return new EntryId(key, cell.Time, cell.Tag);
+    }
+
+    private void RemoveNeedlessTombstones()
+    {
+        foreach ((byte[] key, Cell cell) in _changes.Entries.ToArray())
+        {
+            bool isNeedless = cell.Value is null && !((IEntries)Committed).TryGet(key, cell.Time, cell.Tag, out _);
+            if (isNeedless) _changes.Entries.Apply(key, [cell], keepsTombstones: false);
+        }
     }
 }

@@ -17,4 +17,7 @@ internal enum StoreKind
 
     /// <summary>The records of a join that have no partner yet. The tag is 1 for the left side, and 0 for the right side.</summary>
     Unmatched,
+
+    /// <summary>The changes of a table that wait. The time says when one is due, and the tag is its event time.</summary>
+    Merged,
 }

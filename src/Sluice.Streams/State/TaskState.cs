@@ -80,6 +80,12 @@ internal sealed class TaskState : IAsyncDisposable
         foreach (RawStore store in _stores) store.CheckSize = check;
     }
 
+    /// <inheritdoc cref="RawStore.UseDrafts"/>
+    public void UseDrafts(Func<StoreJournal> findJournal)
+    {
+        foreach (RawStore store in _stores) store.UseDrafts(findJournal);
+    }
+
     /// <summary>Sets the point to which <see cref="UndoRecord"/> goes back.</summary>
     public void BeginRecord()
     {

@@ -6,9 +6,13 @@ namespace Sluice.Streams.Tasks;
 /// </summary>
 internal interface IHandlerCalls
 {
+    /// <summary>True if the step has an async handler.</summary>
+    bool IsAsync { get; }
+
     bool HasCalls { get; }
 
-    ValueTask CallNextAsync(CancellationToken cancellationToken);
+    /// <summary>Unless units overlap, it returns the same object each time.</summary>
+    IHandlerCall TakeNext();
 
     /// <summary>Forgets the calls of a unit that has failed.</summary>
     void Clear();

@@ -20,4 +20,13 @@ internal interface ITaskOutput
 
     /// <summary>Ends each turn. After an exception, what was sent and dropped in this turn must be forgotten.</summary>
     void Finished(Exception? exception);
+
+    /// <summary>Begins an attempt at a record that overlaps with others. Returns null if nobody observes records.</summary>
+    IObservation? Observe(TaskInput input, in InputRecord record) => null;
+
+    /// <summary>Returns a record of such a unit as it will be written, or throws what <see cref="Send"/> would throw.</summary>
+    OutputRecord Prepare(in OutputRecord record, IObservation? observation);
+
+    /// <summary>Takes all that such a unit has sent and dropped, when those before it are complete.</summary>
+    void Accept(OpenUnit unit);
 }

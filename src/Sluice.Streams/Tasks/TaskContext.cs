@@ -33,7 +33,21 @@ internal sealed class TaskContext(TaskState state, ITaskOutput output, IServiceP
 
     public List<IHandlerCalls> Handlers { get; } = [];
 
-    /// <summary>The input whose first record is the current unit; null during due work.</summary>
+    public List<IKeyDeadline> KeyDeadlines { get; } = [];
+
+    /// <summary>Makes the updates due that are merged for each commit; null if there are none.</summary>
+    public Action? BeforeCommit { get; set; }
+
+    /// <summary>The current unit, if units overlap.</summary>
+    public OpenUnit? Open { get; set; }
+
+    /// <summary>If true, the current unit may change only its own key, may only raise marks, and its calls run beside the task.</summary>
+    public bool UnitsOverlap => Open is not null;
+
+    /// <summary>The offset of the current unit, or -1 if that is no record.</summary>
+    public long Offset => Input is null ? -1 : Open?.Record.Offset ?? Input.Head.Offset;
+
+    /// <summary>The input whose record is the current unit; null during due work.</summary>
     public TaskInput? Input { get; set; }
 
     /// <summary>The work whose unit runs inside of the current one. A failure is then its own.</summary>
@@ -49,10 +63,18 @@ internal sealed class TaskContext(TaskState state, ITaskOutput output, IServiceP
         return (Outlet<TKey, TValue>)outlet;
     }
 
-    public void Send(in OutputRecord record) => output.Send(record);
+    public void Send(in OutputRecord record)
+    {
+        if (Open is { } unit) unit.Send(output.Prepare(record, unit.Observation));
+        else output.Send(record);
+    }
 
-    public void Drop(DropReason reason, string step, long time) =>
-        output.Dropped(new DroppedRecord(reason, step, Input?.Topic, Input?.Head.Offset ?? -1, time, StreamTime.Value));
+    public void Drop(DropReason reason, string step, long time)
+    {
+        var dropped = new DroppedRecord(reason, step, Input?.Topic, Offset, time, StreamTime.Value);
+        if (Open is { } unit) unit.Drops.Add(dropped);
+        else output.Dropped(dropped);
+    }
 
     /// <summary>Returns true if a record has what a step needs. Otherwise it reports the record as dropped.</summary>
     public bool Admit(string step, long time, bool hasKey, bool hasValue)

@@ -7,13 +7,14 @@ namespace Sluice.Streams.Tasks;
 /// Runs a subtopology for one partition, one <see cref="WorkUnit"/> after another, without any I/O of its own. Between two calls of
 /// <see cref="RunAsync"/>, state, outputs and offsets agree and can be committed, also after a failure. An abort ends its life.
 /// </summary>
-internal sealed class TaskCore
+internal sealed partial class TaskCore
 {
     private readonly TaskContext _task;
     private readonly ITaskOutput _output;
     private readonly TaskInput[] _inputs;
     private readonly Mark _streamTime;
     private IDueWork? _work;
+    private TaskFailure? _failure;
     private bool _recordHasTurn;
 
     public TaskCore(Subtopology subtopology, TaskState state, ITaskOutput output, IServiceProvider services, TimeProvider clock)
@@ -33,8 +34,17 @@ internal sealed class TaskCore
     /// <summary>The highest time of its records, or -1.</summary>
     public long StreamTime => _streamTime.Value;
 
-    /// <summary>While this is set, the task does nothing.</summary>
-    public TaskFailure? Failure { get; private set; }
+    /// <summary>The first of <see cref="ListFailures"/>. While it is set, a task without <see cref="Overlap"/> does nothing.</summary>
+    public TaskFailure? Failure => Overlap?.Failures is [TaskFailure first, ..] ? first : _failure;
+
+    public TaskFailure[] ListFailures() => _failure is null ? [.. Overlap?.Failures ?? []] : [.. Overlap?.Failures ?? [], _failure];
+
+    /// <summary>Makes the updates due that are merged for each commit. Returns false if it has no such step.</summary>
+    public bool ReleaseMergedUpdates()
+    {
+        _task.BeforeCommit?.Invoke();
+        return _task.BeforeCommit is not null;
+    }
 
     public string GetMetadata(TaskInput input) => _task.Marks.Write(input.Time);
 
@@ -45,13 +55,19 @@ internal sealed class TaskCore
     /// <exception cref="StateException">A store has failed.</exception>
     public async ValueTask<int> RunAsync(int maxUnits, CancellationToken cancellationToken)
     {
+        if (Overlap is { } units) return RunOverlapping(units, maxUnits);
         int completed = 0;
-        while (completed < maxUnits && Failure is null && ChooseUnit())
+        while (completed < maxUnits && _failure is null && ChooseUnit())
         {
             try
             {
                 StartUnit();
-                while (FindCalls() is { } calls) await calls.CallNextAsync(cancellationToken).ConfigureAwait(false);
+                while (FindCalls()?.TakeNext() is { } call)
+                {
+                    call.Prepare();
+                    await call.InvokeAsync(cancellationToken).ConfigureAwait(false);
+                    call.Complete();
+                }
             }
             catch (Exception exception)
             {
@@ -69,17 +85,34 @@ internal sealed class TaskCore
         return completed;
     }
 
-    /// <summary>Lets the unit that has failed run again.</summary>
-    public void Retry() => Failure = null;
-
-    /// <summary>Goes on after the unit that has failed.</summary>
-    public void Skip()
+    /// <summary>Lets a unit that has failed run again, by default the first.</summary>
+    public void Retry(TaskFailure? failure = null)
     {
-        if (Failure is null) throw new InvalidOperationException("No unit of the task has failed.");
-        if (_task.Ahead is not null) _task.SkippedAhead.Add(Failure.Unit);
+        if ((failure ?? Failure) is { Open: not null } open) Overlap!.Retry(open);
+        else _failure = null;
+    }
+
+    /// <summary>Goes on without a unit that has failed, by default the first.</summary>
+    /// <param name="onSkipped">Is called when the unit's offset or removal becomes a part of the open transaction.</param>
+    public void Skip(TaskFailure? failure = null, Action? onSkipped = null)
+    {
+        failure ??= Failure ?? throw new InvalidOperationException("No unit of the task has failed.");
+        onSkipped ??= static () => { };
+        if (failure.Open is not null)
+        {
+            Overlap!.Skip(failure, onSkipped);
+            return;
+        }
+        _failure = null;
+        if (Overlap is not null)
+        {
+            Overlap.SkipRecord(_inputs.First(input => input.Topic == failure.Unit.Source), onSkipped);
+            return;
+        }
+        if (_task.Ahead is not null) _task.SkippedAhead.Add(failure.Unit);
         else if (_work is not null) _work.Remove();
         else _task.Input!.RemoveHead();
-        Failure = null;
+        onSkipped();
     }
 
     private bool ChooseUnit()
@@ -93,20 +126,23 @@ internal sealed class TaskCore
         _recordHasTurn = !_recordHasTurn && ChooseWork(_task.ClockWork);
         if (_recordHasTurn) return true;
         if (FindOldestInput() is not { } oldest || Time.Gate?.AwaitsOlder(oldest) == true) return ChooseWithoutRecord();
-        if (oldest.HeadTime > _streamTime.Value && !oldest.IsLoadedFirst)
-        {
-            // A timeout at 12:15 fires before the payment of 12:20 is handled.
-            _streamTime.Value = oldest.HeadTime;
-            if (ChooseWork(_task.EventTimeWork)) return true;
-        }
+        if (MoveTimeTo(oldest)) return true;
         if (Time.Gate?.IsTooFarAhead(oldest) == true) return ChooseWithoutRecord();
         _task.Input = oldest;
         return true;
     }
 
+    /// <summary>Returns true if that has made work due. A timeout at 12:15 fires before the payment of 12:20 is handled.</summary>
+    private bool MoveTimeTo(TaskInput input)
+    {
+        if (input.HeadTime <= _streamTime.Value || input.IsLoadedFirst) return false;
+        _streamTime.Value = input.HeadTime;
+        return ChooseWork(_task.EventTimeWork);
+    }
+
     private bool ChooseWithoutRecord()
     {
-        if (Failure is not null) return false;
+        if (_failure is not null) return false;
         return (Time.Advance() && ChooseWork(_task.EventTimeWork)) || ChooseWork(_task.ClockWork);
     }
 
@@ -127,7 +163,7 @@ internal sealed class TaskCore
         TaskInput? oldest = null;
         foreach (TaskInput input in _inputs)
         {
-            if (input.Count == 0)
+            if (input.Waiting == 0)
             {
                 if (input.HasLag) return null;
                 continue;
@@ -187,7 +223,7 @@ internal sealed class TaskCore
         Fail(exception);
     }
 
-    private void Fail(Exception exception) => Failure = _task is { Ahead: null, Input: { } input }
+    private void Fail(Exception exception) => _failure = _task is { Ahead: null, Input: { } input }
         ? new(new(input.Topic, input.Head.Offset, Key: null), exception, input.Head, input.Source.Unreadable, input.Source.Deserializer)
         : new((_task.Ahead ?? _work)!.Unit, exception, Record: null, Unreadable: null, Deserializer: null);
 }

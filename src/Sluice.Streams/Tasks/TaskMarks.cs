@@ -70,6 +70,16 @@ internal sealed class TaskMarks
         foreach (Mark mark in _all) mark.Value = mark.Saved;
     }
 
+    /// <summary>Fills a list with the marks that have risen since <see cref="Save"/>.</summary>
+    public void ListRaised(List<(Mark Mark, long Value)> into)
+    {
+        into.Clear();
+        foreach (Mark mark in _all)
+        {
+            if (mark.Value > mark.Saved) into.Add((mark, mark.Value));
+        }
+    }
+
     public string Write(long partitionTime)
     {
         _marks[SequenceId].Value++;

@@ -69,7 +69,7 @@ internal sealed class TaskTime(TaskContext task)
     public long ReadClock() => Math.Min(CaughtUpMs, task.Clock.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>Returns the time of the oldest record that waits, -1 if that is unknown, or <see cref="long.MaxValue"/>.</summary>
-    public long FindNextRecord() => _inputs.Min(static input => input is { Count: 0, HasLag: false } ? long.MaxValue : input.HeadTime);
+    public long FindNextRecord() => _inputs.Min(static input => input is { Count: 0, HasLag: false } ? long.MaxValue : input.FirstTime);
 
     /// <summary>Returns how far in time the inputs of a step are processed, or -1.</summary>
     public long FindProgress(Step step)

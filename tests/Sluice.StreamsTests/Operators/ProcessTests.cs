@@ -24,6 +24,19 @@ public sealed class ProcessTests
     }
 
     [Fact]
+    public async Task With_a_seed_the_types_are_inferred_and_the_handler_returns_its_result()
+    {
+        var driver = new TopologyDriver(streams => streams.From<string, int>("in")
+            .Process("sum", () => 100, (value, sum) => sum.Value += value)
+            .Process("text", () => "sums", async (sum, text) => text.Value += await Task.FromResult($":{sum}")).To("out"));
+        await driver.PipeAsync("in", "a", 1);
+        await driver.PipeAsync("in", "a", 2);
+        Assert.Equal("sums:101 sums:101:103", driver.Text("out"));
+        Assert.Throws<ArgumentException>(() => new TopologyDriver(streams =>
+            streams.From<string, int>("in").Process("lost", () => 0, (_, _) => Task.CompletedTask)));
+    }
+
+    [Fact]
     public async Task Each_kind_of_task_is_awaited()
     {
         var driver = new TopologyDriver(streams => streams.From<string, int>("in")

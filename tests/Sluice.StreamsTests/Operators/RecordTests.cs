@@ -154,6 +154,10 @@ public sealed class RecordTests
 
         public void Send(in OutputRecord record) => Count++;
 
+        public OutputRecord Prepare(in OutputRecord record, IObservation? observation) => throw new NotSupportedException();
+
+        public void Accept(OpenUnit unit) => throw new NotSupportedException();
+
         public void Dropped(in DroppedRecord record) => Assert.Fail(record.ToString());
 
         public void Started(TaskInput input, in InputRecord record) { }

@@ -17,10 +17,12 @@ internal sealed class TopologyDriver : TimeProvider, ITaskOutput, IChangelogWrit
     private readonly Dictionary<string, TaskInput> _inputs = [];
     private readonly List<LoggedRecord> _sent = [];
     private readonly List<DroppedRecord> _dropped = [];
+    private readonly CallSlots? _slots;
     private (TaskCore Core, TaskState State)[] _tasks;
 
-    public TopologyDriver(Action<StreamsBuilder> define, IServiceCollection? services = null)
+    public TopologyDriver(Action<StreamsBuilder> define, IServiceCollection? services = null, int concurrency = 1)
     {
+        if (concurrency > 1) _slots = new CallSlots(concurrency, this);
         _services = (services ?? new ServiceCollection()).BuildServiceProvider(validateScopes: true);
         Topology = Build(define);
         _tasks = [.. Topology.Subtopologies.Select(Start)];
@@ -69,7 +71,21 @@ internal sealed class TopologyDriver : TimeProvider, ITaskOutput, IChangelogWrit
     public string Text(string topic) => string.Join(' ', Values<string>(topic));
 
     /// <summary>Runs until each task is idle or has failed.</summary>
-    public async Task RunAsync()
+    public Task RunAsync() => RunUntilAsync(() => !_tasks.Any(task => task.Core.Overlap is { CanAdvance: true }));
+
+    /// <summary>Runs until the tasks wait, possibly for calls, and a condition holds.</summary>
+    public async Task RunUntilAsync(Func<bool> condition)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
+        while (true)
+        {
+            await RunUnitsAsync();
+            if (condition()) return;
+            await _slots!.WaitForNewsAsync(TimeSpan.FromMilliseconds(5), limit.Token);
+        }
+    }
+
+    private async Task RunUnitsAsync()
     {
         for (int index = 0; index < _tasks.Length; index++)
         {
@@ -102,6 +118,7 @@ internal sealed class TopologyDriver : TimeProvider, ITaskOutput, IChangelogWrit
     public void Restart(Action<StreamsBuilder>? changed = null)
     {
         Commit();
+        foreach ((TaskCore core, _) in _tasks) _ = core.Overlap?.Calls.CancelAsync();
         if (changed is not null) Topology = Build(changed);
         _tasks = [.. Topology.Subtopologies.Select(Start)];
     }
@@ -111,6 +128,16 @@ internal sealed class TopologyDriver : TimeProvider, ITaskOutput, IChangelogWrit
         // Late writes of a unit are spared, so that one with hundreds of them gets through.
         if (_sent.Count < 100 && Faults?.Next(200) == 0) throw new TimeoutException();
         _sent.Add(new(record.Topic, record.Key?.ToArray(), record.Value?.ToArray(), record.Timestamp) { Headers = record.Headers });
+    }
+
+    OutputRecord ITaskOutput.Prepare(in OutputRecord record, IObservation? observation) =>
+        Faults?.Next(50) == 0 ? throw new TimeoutException() : record;
+
+    void ITaskOutput.Accept(OpenUnit unit)
+    {
+        foreach (OutputRecord record in unit.Outputs)
+            Add(new(record.Topic, record.Key?.ToArray(), record.Value?.ToArray(), record.Timestamp) { Headers = record.Headers });
+        Drops.AddRange(unit.Drops);
     }
 
     void ITaskOutput.Dropped(in DroppedRecord record) => _dropped.Add(record);
@@ -160,6 +187,7 @@ internal sealed class TopologyDriver : TimeProvider, ITaskOutput, IChangelogWrit
             store.ApplyAsync(changes, store.Position with { Offset = changes.Length }, CancellationToken.None).AsTask().Wait();
         }
         var core = new TaskCore(part, state, this, _services, this);
+        if (_slots is not null) core.AllowOverlap(_slots, OverlapRule.FindObstacle(part) is null ? 40 : 1);
         foreach (TaskInput input in core.Inputs)
         {
             _inputs[input.Topic] = input;
