@@ -145,7 +145,7 @@ public partial class KStream<TKey, TValue>
             new(plan.Name, StoreKind.KeyValue),
             plan.States,
             (task, store, outlet) => new KeyProcessor<TKey, TValue, TState, TResult>(task, store.Raw, outlet, plan, handler).Receive);
-        step.NoteHandler();
+        step.Labeled(nameof(Process)).NoteHandler();
         return new(new(step, Flow.KeySerde, results), plan);
     }
 }

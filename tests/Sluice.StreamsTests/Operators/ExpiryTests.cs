@@ -61,6 +61,22 @@ public sealed class ExpiryTests
         Assert.Equal(fired, driver.Text("out"));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(8)]
+    public async Task Old_and_new_keys_expire_between_the_records_of_a_backlog(int concurrency)
+    {
+        var driver = new TopologyDriver(streams => Count(streams), concurrency: concurrency);
+        await driver.PipeAsync("in", "a", "a0");
+        driver.Restart(streams => Count(streams).ExpireAfter(Lifetime).To("out"));
+        driver.AddWords("in", "a11 a12 a30 a39 a60");
+        await driver.RunAsync();
+        Assert.Equal([null, 1, 2, null, 1, 2, null, 1], driver.Values<long?>("out"));
+
+        static ProcessedStream<string, long, long> Count(StreamsBuilder streams) =>
+            streams.From<string, string>("in").Process("state", (string _, KeyState<long> count) => count.Value++);
+    }
+
     [Fact]
     public void A_table_that_must_agree_with_another_cannot_expire_by_itself() => Assert.Throws<InvalidOperationException>(() =>
         new TopologyDriver(streams => streams.Table<string, string>("in").GroupBy("by", city => city).Count("n").ExpireAfter(Lifetime)));
