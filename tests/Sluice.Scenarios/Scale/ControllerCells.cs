@@ -6,7 +6,7 @@ namespace Sluice.Scenarios.Scale;
 /// <summary>The events that change most partitions of a cluster.</summary>
 internal static class ControllerCells
 {
-    private const int MostRestarts = 3;
+    private const int MostRestarts = 5;
 
     /// <summary>A check that makes no progress for so long has ended.</summary>
     private static readonly TimeSpan Stillness = TimeSpan.FromSeconds(ScaleCluster.LeaderCheckSeconds / 4.0);
