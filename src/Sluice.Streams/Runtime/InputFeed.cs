@@ -13,7 +13,9 @@ internal sealed class InputFeed
     private readonly RawConsumer _consumer;
     private readonly WatermarkPolls _polls;
     private readonly bool _needsSorting;
+    private readonly bool _hasBursts;
     private readonly long _capacityBytes;
+    private readonly int _slackRecords; // The last record of each writer can exceed its share, however large it is.
     private (long End, long Poll) _known; // The records before this end were written before this poll began.
     private long _recordBytes; // the average of those that wait
     private bool _isPaused;
@@ -23,7 +25,9 @@ internal sealed class InputFeed
         (_consumer, _polls, Input, Id) = (consumer, context.Watermarks, input, start.TopicPartition);
         IsInternal = !context.Topology.InputTopics.Contains(input.Topic);
         _needsSorting = _polls.Plan.IsSorted(input.Topic);
+        _hasBursts = _needsSorting && _polls.Plan.HasBursts(input.Topic, isConcurrent: context.Options.Concurrency > 1);
         _capacityBytes = LeadBudget.FindCapacity(context.PartitionCounts[input.Topic]);
+        _slackRecords = 16 * context.PartitionCounts.Values.Max();
         Committed = start.Offset.Value;
         input.Resume(Committed, start.Metadata);
         input.HasLag = true;
@@ -56,7 +60,7 @@ internal sealed class InputFeed
     public long OldestHeldTime => Sorter?.OldestTime ?? long.MaxValue;
 
     /// <summary>True if it holds clearly more than all writers together can be ahead.</summary>
-    public bool IsOverfull => Sorter is { Count: > MaxRecords } sorter && sorter.Bytes > 2 * _capacityBytes;
+    public bool IsOverfull => Sorter is { } sorter && sorter.Count > _slackRecords && sorter.Bytes > 2 * _capacityBytes;
 
     public bool IsAtEnd => Input is { Count: 0, HasLag: false } && Sorter is not { Count: > 0 } && Watermarks.Next is null;
 
@@ -126,9 +130,9 @@ internal sealed class InputFeed
         if (!IsOverfull || Watermarks.Next is not { } next) return;
 
         // A task that starts with a backlog has missed the watermarks in it. But the writers were never further apart than the capacity,
-        // so the oldest of more records than that is due. Only results that windows and timers send at once can exceed a writer's share.
+        // so the oldest of more records than that is due.
         bool isFar = (next.End - position) * (sorter.Bytes / sorter.Count) > 2 * _capacityBytes;
-        if (!isFar || _polls.Plan.HasBursts(Id.Topic)) return;
+        if (!isFar || _hasBursts) return;
         while (IsOverfull && sorter.TryTake(next.Watermark.Release, out InputRecord record)) Input.Add(record);
     }
 }

@@ -42,11 +42,18 @@ internal sealed class WatermarkPlan
     /// <summary>Returns the steps after a topic that depend on time, however many repartitions lie between.</summary>
     public ClosingTimes[] FindClosings(string topic) => _closings[topic];
 
-    /// <summary>True if it gets the results of windows, joins or timers, of which any number can be due at once.</summary>
-    public bool HasBursts(string topic) =>
-        _topology.Subtopologies.SelectMany(static part => part.Steps).Any(step => step.Output == topic && FollowsClosing(step));
+    /// <summary>
+    /// True if a writer can exceed its <see cref="LeadBudget"/>. Any number of final results, timers or merged updates can be due at once,
+    /// and the results of concurrent calls count only when these end.
+    /// </summary>
+    public bool HasBursts(string topic, bool isConcurrent)
+    {
+        return _topology.Subtopologies.SelectMany(static part => part.Steps).Any(step => step.Output == topic && FollowsBursts(step));
 
-    private static bool FollowsClosing(Step step) => step.Closing is not null || step.Parents.Any(FollowsClosing);
+        bool FollowsBursts(Step step) => step.Stores.Exists(static store => store.IsTimeOrdered)
+            || (isConcurrent && step.ReachesHandler)
+            || step.Parents.Any(FollowsBursts);
+    }
 
     private bool IsLoadedFirst(string topic) => FindReader(topic).Sources.Any(source => source.Name == topic && source.IsLoadedFirst);
 

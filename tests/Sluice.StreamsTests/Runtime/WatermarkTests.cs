@@ -26,6 +26,35 @@ public sealed class WatermarkTests : ShopFixture
     }
 
     [Fact]
+    public async Task A_task_that_starts_far_behind_its_writers_keeps_the_order_without_holding_all_of_its_lag()
+    {
+        const int Records = 2400;
+        await SendAsync(Enumerable.Range(0, Records).Select(second =>
+            new ProducerRecord<string, string>("in", second % 2 == 0 ? A : D, "x") { Timestamp = _start.AddSeconds(second) }));
+        (Instance? shop, int mostHeld, _isStuck) = (null, 0, true);
+        shop = await StartAsync(Define);
+        await UntilAsync(() => shop.Status.Processed == Records);
+        await shop.StopAsync();
+        _isStuck = false;
+        shop = await StartAsync(Define);
+        await shop.IdleAsync();
+
+        Assert.Equal((Records, 0), (shop.Status.Processed, shop.Status.Dropped["late"]));
+        Assert.InRange(mostHeld, 1, Records * 3 / 4);
+
+        void Define(StreamsBuilder streams) => streams.From<string, string>("in").Map((_, value) => (value, new byte[4000]))
+            .Repartition("wide", 16).Where(_ => _isStuck ? throw new InvalidOperationException("stuck") : NoteHeld())
+            .GroupByKey().Window(TimeWindows.Tumbling(TimeSpan.FromSeconds(1))).Count("counts");
+
+        bool NoteHeld()
+        {
+            var feeds = ((StreamsApplication)shop!.App).Loop?.Tasks.All.SelectMany(task => task.Run?.Feeds ?? []) ?? [];
+            mostHeld = Math.Max(mostHeld, feeds.Sum(feed => feed.Input.Count + (feed.Sorter?.Count ?? 0)));
+            return true;
+        }
+    }
+
+    [Fact]
     public async Task A_join_waits_for_the_backlog_of_an_input_that_is_still_being_repartitioned()
     {
         const int Orders = 40;
