@@ -43,7 +43,22 @@ large.SetAction(async (parsed, _) =>
     return await new LargeState(node, parsed.GetValue(heap)).RunAsync() ? 0 : 1;
 });
 
-return await new RootCommand("Measures Sluice.Streams. It needs Linux.") { broker, cpu, large }.Parse(args).InvokeAsync();
+Command handler = new("handler", "Compares a handler of 50 ms with and without concurrency.") { seconds };
+handler.SetAction(async (parsed, _) =>
+{
+    using NodeProcess node = NodeProcess.Standalone(parsed.GetRequiredValue(broker).FullName);
+    return await new SlowHandler(node, parsed.GetValue(seconds)).RunAsync() ? 0 : 1;
+});
+
+Option<int> ofDay = Number("--records", "The records of the day.", 864_000);
+Command history = new("history", "Compares the CPU time in which one instance and two read a day's history.") { ofDay };
+history.SetAction(async (parsed, _) =>
+{
+    using NodeProcess node = NodeProcess.Standalone(parsed.GetRequiredValue(broker).FullName);
+    return await new History(node, parsed.GetValue(ofDay)).RunAsync() ? 0 : 1;
+});
+
+return await new RootCommand("Measures Sluice.Streams. It needs Linux.") { broker, cpu, large, handler, history }.Parse(args).InvokeAsync();
 
 static Option<string[]> Choice(string name, params string[] all) =>
     new Option<string[]>(name) { DefaultValueFactory = _ => all, AllowMultipleArgumentsPerToken = true }.AcceptOnlyFromAmong(all);

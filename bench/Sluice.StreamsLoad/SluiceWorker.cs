@@ -17,6 +17,7 @@ internal static class SluiceWorker
         host.MapStreams(job.Application, streams => Build(streams, job), options =>
         {
             options.StateDirectory = job.StateDirectory;
+            options.Concurrency = job.Concurrency;
             options.Consumer.SessionTimeoutMs = 6000; // A restart after a kill waits for this.
             if (job.IsOnDisk) options.UseSqlite();
         });
@@ -38,6 +39,18 @@ internal static class SluiceWorker
                 streams.From<string, string>("left")
                     .Join("pairs", streams.From<string, string>("right"), TimeSpan.FromMilliseconds(Job.JoinMs), grace)
                     .Select(pair => pair.Left + pair.Right).To(job.Output);
+                break;
+            case "handler":
+                streams.From<string, long>(job.OwnInput).Process<long>("sums", async (value, sum) =>
+                {
+                    await Task.Delay(SlowHandler.DelayMs);
+                    sum.Value += value;
+                }).To(job.Output);
+                break;
+            case "history":
+                streams.From<string, string>(job.OwnInput).GroupBy("by-user", user => user)
+                    .Window(TimeWindows.Session(TimeSpan.FromMilliseconds(History.GapMs), TimeSpan.FromMilliseconds(History.GraceMs)))
+                    .Count("sessions").WhenClosed().SelectKey((session, _) => session.Key).To(job.Output);
                 break;
             default:
                 streams.From<long, long>("lookups").LeftJoin(streams.Table<long, byte[]>("rows"))

@@ -19,6 +19,8 @@ internal sealed class Worker(Job job, params string[] command) : ChildProcess([.
         }
     }
 
+    public double CpuSeconds => Process.TotalProcessorTime.TotalSeconds;
+
     public static Worker OfDotNet(Job job, string engine) =>
         new(job, Path.Combine(AppContext.BaseDirectory, "Sluice.StreamsLoad"), "worker", engine) { OnLine = Console.Error.WriteLine };
 
@@ -36,7 +38,7 @@ internal sealed class Worker(Job job, params string[] command) : ChildProcess([.
             if (stalled.Elapsed > Patience) throw new TimeoutException($"{job.Application} commits nothing. {this}");
             if (committed == samples[^1].Records) continue;
 
-            samples.Add((committed, Process.TotalProcessorTime.TotalSeconds));
+            samples.Add((committed, CpuSeconds));
             running.Start();
             stalled.Restart();
         }

@@ -11,7 +11,8 @@ internal sealed class Ledger
     private readonly HashSet<int> _uncounted = [];
     private readonly Dictionary<string, Total> _due = [];
     private readonly Dictionary<string, Total> _totals = [];
-    private readonly HashSet<(string Customer, Total Total)> _committed = [], _queried = [];
+    private readonly Dictionary<string, Total> _lastMerged = [];
+    private readonly HashSet<(string Customer, Total Total)> _committed = [], _queried = [], _merged = [];
     private int _done;
 
     public int Count => Locked(() => _orders.Count);
@@ -23,7 +24,8 @@ internal sealed class Ledger
         return _done;
     });
 
-    public string[] Missing => Locked<string[]>(() => [.. _uncounted.Select(static number => $"total with {number}"), .. _due.Keys]);
+    public string[] Missing =>
+        Locked<string[]>(() => [.. _uncounted.Select(static number => $"total with {number}"), .. _due.Keys, .. ListStaleMerged()]);
 
     public void Expect(Order order, bool isPaid)
     {
@@ -44,6 +46,7 @@ internal sealed class Ledger
         lock (_lock)
         {
             if (key.Split(' ') is ["total", var customer]) OnTotal(customer, result);
+            else if (key.Split(' ') is ["merged", _, var owner]) OnMerged(key, owner, result);
             else if (!_due.Remove(key, out Total? due)) throw new InvalidDataException($"\"{key}\" is wrong or came twice: {result}.");
             else if ((due.Count, due.Sum) != (result.Count, result.Sum))
                 throw new InvalidDataException($"\"{key}\" is {result}, not {due}.");
@@ -64,6 +67,8 @@ internal sealed class Ledger
         if (final.Count > 0) throw new InvalidDataException($"Queries and outputs differ in {string.Join(", ", final.Take(10))}.");
         if (_queried.Except(_committed).ToArray() is [var dirty, ..])
             throw new InvalidDataException($"A query saw the uncommitted {dirty}.");
+        if (_merged.Except(_committed).ToArray() is [var wrong, ..])
+            throw new InvalidDataException($"The merged update {wrong} has never been a total.");
         return $"{_orders.Count:N0} orders with the sum {_totals.Values.Sum(one => one.Sum):N0}, {_queried.Count:N0} queried totals";
     });
 
@@ -81,6 +86,21 @@ internal sealed class Ledger
         _totals[customer] = result;
         _committed.Add((customer, result));
     }
+
+    private void OnMerged(string key, string customer, Total result)
+    {
+        Total before = _lastMerged.GetValueOrDefault(key, Total.Zero);
+        if (result.Count <= before.Count) throw new InvalidDataException($"\"{key}\" was {before}, and is now {result}.");
+        _lastMerged[key] = result;
+        _merged.Add((customer, result));
+    }
+
+    /// <summary>Merging may leave out any update of a customer except the last.</summary>
+    private IEnumerable<string> ListStaleMerged() =>
+        from total in _totals
+        from key in new[] { $"merged commit {total.Key}", $"merged second {total.Key}" }
+        where _lastMerged.GetValueOrDefault(key) != total.Value
+        select key;
 
     private T Locked<T>(Func<T> read)
     {

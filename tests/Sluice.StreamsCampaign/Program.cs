@@ -12,6 +12,7 @@ internal static class Program
         {
             ["--faults"] = 100, ["--seed"] = Random.Shared.Next(1_000_000), ["--standbys"] = 1, ["--session-timeout"] = 2_000,
             ["--port"] = ProcessCluster.FirstPort, ["--commit-interval"] = 200, ["--node-faults"] = 1_000_000,
+            ["--concurrency"] = 16, ["--parallelism"] = 2,
         };
         foreach (string[] option in words.Chunk(2))
         {
@@ -27,8 +28,7 @@ internal static class Program
         using var cluster = new ProcessCluster(program, 3, numbers["--port"]);
         using var cleanup = new SignalCleanup(cluster.Kill);
         string[] stores = store == "mixed" ? ["memory", "sqlite", numbers["--seed"] % 2 == 0 ? "memory" : "sqlite"] : [store, store, store];
-        string[] settings =
-            ListSettings(cluster.Servers, numbers["--session-timeout"], numbers["--commit-interval"], numbers["--standbys"]);
+        string[] settings = ListSettings(cluster.Servers, numbers);
         Instance[] instances = [.. cluster.Nodes.Zip(stores, (node, kind) => new Instance(node, instance, kind, settings))];
         try
         {
@@ -50,12 +50,14 @@ internal static class Program
     }
 
     /// <summary>The timeouts are short, because most faults last as long as one of them.</summary>
-    private static string[] ListSettings(string servers, int sessionMs, int commitMs, int standbys)
+    private static string[] ListSettings(string servers, Dictionary<string, int> numbers)
     {
+        (int sessionMs, int commitMs, int standbys) = (numbers["--session-timeout"], numbers["--commit-interval"], numbers["--standbys"]);
         string[] own =
         [
             $"Standbys={standbys}", $"CommitInterval={commitMs}ms", $"Consumer:SessionTimeoutMs={sessionMs}",
             "Consumer:HeartbeatIntervalMs=200", $"Producer:TransactionTimeoutMs={sessionMs + 1_000}",
+            $"Concurrency={numbers["--concurrency"]}", $"Parallelism={numbers["--parallelism"]}", "Retry:InPlaceBackoff=20ms",
         ];
         return [$"--ConnectionStrings:kafka={servers}", .. own.Select(static setting => $"--Kafka:Streams:shop:{setting}")];
     }

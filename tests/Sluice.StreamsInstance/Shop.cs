@@ -15,10 +15,13 @@ public static class Shop
         var payments = streams.From<string, Order>(Payments, time: static payment => payment.Time)
             .Join(streams.GlobalTable<string, long>(Rates), static payment => payment.Customer)
             .Select(static pair => pair.Left.Amount * pair.Right);
-        var customers = orders.GroupBy("by-customer", static order => order.Customer);
+        var customers = orders.SelectKey(static order => order.Customer).Repartition("by-customer").SelectAsync(LookUpAsync).GroupByKey();
 
-        customers.Aggregate("totals", static () => Total.Zero, static (total, order) => total.Add(order))
-            .ToStream().SelectKey(static (customer, _) => $"total {customer}").To(Results);
+        var totals = customers.Aggregate("totals", static () => Total.Zero, static (total, order) => total.Add(order));
+        totals.ToStream().SelectAsync(LookUpAsync).SelectKey(static (customer, _) => $"total {customer}").To(Results);
+        totals.MergeUpdates("each-commit").SelectKey(static (customer, _) => $"merged commit {customer}").To(Results);
+        totals.MergeUpdates("each-second", TimeSpan.FromSeconds(1)).SelectAsync(LookUpAsync)
+            .SelectKey(static (customer, _) => $"merged second {customer}").To(Results);
 
         customers.Window(TimeWindows.Tumbling(TimeSpan.FromSeconds(WindowSeconds), grace))
             .Aggregate("sales", static () => Total.Zero, static (total, order) => total.Add(order))
@@ -37,11 +40,18 @@ public static class Shop
             .SelectKey(static (key, _) => $"timer {key}").To(Results);
     }
 
+    /// <summary>Stands for a web service. Some calls are slow, so that others overtake them, and a few fail.</summary>
+    private static async Task<T> LookUpAsync<T>(T value)
+    {
+        int luck = Random.Shared.Next(2000);
+        if (luck < 40) await Task.Delay(luck / 2);
+        return luck == 0 ? throw new TimeoutException("The pretended service has not answered.") : value;
+    }
+
     private static async ValueTask WaitAsync(Order order, KeyContext<string, Total, Total> waiting)
     {
         if (order.Number < 0) return;
-        if (order.Number % 25 == 0) await Task.Yield();
-        waiting.Value = (waiting.Value ?? Total.Zero).Add(order);
+        waiting.Value = (waiting.Value ?? Total.Zero).Add(await LookUpAsync(order));
         if (order.Number % 2 == 0) waiting.Timer = order.Time.AddSeconds(3);
         else waiting.ClockTimer = waiting.Now.AddSeconds(2);
     }

@@ -53,8 +53,8 @@ internal static partial class RuntimeLog
     [LoggerMessage(
         9570,
         LogLevel.Warning,
-        "The task {Task} handles one record at a time despite Concurrency, because the step {Step} depends on time and reads another "
-        + "such step. To run its keys together, call Repartition between the two.")]
+        "The task {Task} handles one record at a time despite Concurrency, because windows, joins or timers get the results of {Step}, "
+        + "which could otherwise be late. To run keys together, await in SelectAsync, with a Repartition between that and this step.")]
     public static partial void KeysRunInTurn(this ILogger log, string task, string step);
 
     [LoggerMessage(9514, LogLevel.Warning, "The application {Application} has not stopped in time. What it has not committed is repeated.")]

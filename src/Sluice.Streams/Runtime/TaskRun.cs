@@ -125,7 +125,8 @@ internal sealed class TaskRun
     /// <summary>With one open unit, its calls still run beside those of other tasks.</summary>
     private int CountOpenUnits()
     {
-        if (OverlapRule.FindObstacle(Owner.Part) is not { } step) return Owner.HasSharedKeys ? 1 : _context.Slots.MaxOpenUnits;
+        if (OverlapRule.FindObstacle(_context.Topology, Owner.Part) is not { } step)
+            return Owner.HasSharedKeys ? 1 : _context.Slots.MaxOpenUnits;
         _context.Log.KeysRunInTurn(Owner.Name, step.Stores[0].Name);
         return 1;
     }

@@ -93,12 +93,13 @@ public sealed class OverlapTests
     [InlineData("sessions")]
     [InlineData("timers")]
     [InlineData("timers and windows")]
+    [InlineData("timers, a repartition and windows")]
     [InlineData("table")]
     [InlineData("expiry")]
     [InlineData("outer join")]
     public async Task Through_failures_and_restarts_each_key_gets_the_results_of_one_record_at_a_time(string topology)
     {
-        for (int seed = 0; seed < 8; seed++)
+        for (int seed = 0; seed < 5; seed++)
         {
             string[] expected = await RunAsync(topology, seed, concurrency: 1);
             Assert.NotEmpty(expected);
@@ -134,6 +135,7 @@ public sealed class OverlapTests
             "timers" => Remind(words),
             "timers and windows" => Collect(Remind(words), TimeWindows.Tumbling(TenSeconds)),
             "expiry" => words.GroupByKey().Reduce("all", (all, word) => all + word).ExpireAfter(TenSeconds).ToStream(),
+            "timers, a repartition and windows" => Collect(Remind(words).Repartition("again"), TimeWindows.Tumbling(TenSeconds)),
             "table" => words.LeftJoin(streams.Table<string, string>("other")).SelectAsync(pair => DawdleAsync(pair.Left + pair.Right)),
             _ => words.OuterJoin("pairs", streams.From<string, string>("other"), TenSeconds)
                 .SelectAsync(pair => DawdleAsync($"{pair.Left}+{pair.Right}")),

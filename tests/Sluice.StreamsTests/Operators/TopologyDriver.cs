@@ -187,7 +187,7 @@ internal sealed class TopologyDriver : TimeProvider, ITaskOutput, IChangelogWrit
             store.ApplyAsync(changes, store.Position with { Offset = changes.Length }, CancellationToken.None).AsTask().Wait();
         }
         var core = new TaskCore(part, state, this, _services, this);
-        if (_slots is not null) core.AllowOverlap(_slots, OverlapRule.FindObstacle(part) is null ? 40 : 1);
+        if (_slots is not null) core.AllowOverlap(_slots, OverlapRule.FindObstacle(Topology, part) is null ? 40 : 1);
         foreach (TaskInput input in core.Inputs)
         {
             _inputs[input.Topic] = input;
