@@ -54,7 +54,7 @@ internal static class HealthLimits
     public const int OverloadedPercent = 30;
 
     /// <summary>A thread that has used so much CPU time in a tick computes, even if it shares its core with many others.</summary>
-    public const int ComputingMs = TickMs / 20;
+    public const int ComputingMs = TickMs / 100;
 
     /// <summary>A backlog of requests excuses a broker's silence for at most so long. Clients give up after the same time.</summary>
     public const int BacklogMs = 30_000;

@@ -61,6 +61,8 @@ internal sealed record HealthSurvey
     public IEnumerable<int> ProbersOf(int brokerId) =>
         from peer in Groups.PeersOf(brokerId) where peer.IsActive && Vitals.ContainsKey(peer.Id) select peer.Id;
 
+    public bool IsOverloaded(int nodeId) => Vitals.GetValueOrDefault(nodeId)?.BusyPercent >= HealthLimits.OverloadedPercent;
+
     /// <summary>Returns true if a probe or fetch may simply wait its turn on a processor loop of this broker.</summary>
     public bool MayWaitInBacklog(int brokerId, NodeVitalsLink link) =>
         link.SilentMs < HealthLimits.BacklogMs && Vitals.GetValueOrDefault(brokerId) is { HasBacklog: true };

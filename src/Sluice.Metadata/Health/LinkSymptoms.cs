@@ -17,7 +17,7 @@ internal static class LinkSymptoms
         List<BadLink> links = [];
         foreach ((int from, NodeVitalsLink link) in survey.LinksOf(kind))
         {
-            int silentMs = link.HasAnswered ? link.SilentMs : link.SilentMs - HealthLimits.FirstResponseMs;
+            int silentMs = link.SilentMs - FindGraceMs(survey, from, link);
             if (silentMs < HealthLimits.SuspectMs) continue;
             if (kind == LinkKind.Broker && (!IsEvidence(survey, from, link) || survey.MayWaitInBacklog(link.NodeId, link))) continue;
             links.Add(new BadLink(from, link, IsConfirmed: silentMs >= HealthLimits.StallMs));
@@ -123,6 +123,16 @@ internal static class LinkSymptoms
                 .All(probe => culprit == probe.From || culprit == probe.Link.NodeId);
 
         bool IsRefused(int prober) => links.Exists(link => link.From == prober && link is { IsConfirmed: true, Link.LoginError: not "" });
+    }
+
+    /// <summary>Returns the additional time for a link's first response.</summary>
+    private static int FindGraceMs(HealthSurvey survey, int from, NodeVitalsLink link)
+    {
+        if (!link.HasAnswered) return HealthLimits.FirstResponseMs;
+
+        // A link between groups is opened because of a late fetch. An overload causes that, and then delays the login too.
+        bool isOpening = !link.WasReached;
+        return isOpening && (survey.IsOverloaded(from) || survey.IsOverloaded(link.NodeId)) ? HealthLimits.StallMs : 0;
     }
 
     /// <summary>Only links between active brokers count, and only on a listener that works somewhere and is not full.</summary>

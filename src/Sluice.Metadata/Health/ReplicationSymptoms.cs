@@ -49,27 +49,28 @@ internal static class ReplicationSymptoms
     /// <summary>Returns null if the overdue fetch is not even suspicious.</summary>
     private static Stall? Examine(HealthSurvey survey, int follower, NodeVitalsLink link, Roles roles)
     {
-        NodeVitals leader = survey.Vitals[link.NodeId];
         (bool isInSync, bool isCatchingUp) = (roles.IsInSync, roles.IsCatchingUp);
         if (!isInSync && !isCatchingUp) return null;
 
         // A demoted follower has left the ISRs, and must not return while it can't copy.
         bool isDemoted = survey.Demoted.Sick.Contains(follower);
-        bool isOverloaded = Math.Max(leader.BusyPercent, survey.Vitals[follower].BusyPercent) >= HealthLimits.OverloadedPercent;
+        bool isOverloaded = survey.IsOverloaded(link.NodeId) || survey.IsOverloaded(follower);
         bool mayBeSlow = isOverloaded || (isCatchingUp && !isDemoted);
         if (mayBeSlow && link.SilentMs < HealthLimits.SlowFetchStallMs / 2) return null;
         int limitMs = mayBeSlow ? HealthLimits.SlowFetchStallMs : HealthLimits.FetchStallMs;
         return new Stall(follower, link, isInSync || isDemoted ? Impact.Stops : Impact.None, IsConfirmed: link.SilentMs >= limitMs);
     }
 
-    /// <summary>Returns the roles by leader and follower. One pass over the partitions serves all fetches.</summary>
+    /// <summary>Returns the roles by leader and follower. One pass serves all fetches, and usually ends early.</summary>
     private static Dictionary<int, Dictionary<int, Roles>> FindRoles(TopicsImage topics, (int From, NodeVitalsLink Link)[] fetches)
     {
         Dictionary<int, Dictionary<int, Roles>> byLeader = [];
+        int unknown = 0;
         foreach ((int follower, NodeVitalsLink link) in fetches)
         {
             byLeader.TryAdd(link.NodeId, []);
-            byLeader[link.NodeId].TryAdd(follower, new Roles());
+            bool isInAllIsrs = topics.RolesOf(follower).InSync == topics.CountReplicas(follower);
+            if (byLeader[link.NodeId].TryAdd(follower, new Roles(isInAllIsrs))) unknown++;
         }
 
         foreach (TopicImage topic in topics.ByName.Values)
@@ -79,9 +80,10 @@ internal static class ReplicationSymptoms
                 if (!byLeader.TryGetValue(partition.Leader, out Dictionary<int, Roles>? followers)) continue;
                 foreach (int replica in partition.Replicas)
                 {
-                    if (!followers.TryGetValue(replica, out Roles? roles)) continue;
+                    if (!followers.TryGetValue(replica, out Roles? roles) || roles.AreKnown) continue;
                     if (partition.Isr.Contains(replica)) roles.IsInSync = true;
                     else roles.IsCatchingUp = true;
+                    if (roles.AreKnown && --unknown == 0) return byLeader;
                 }
             }
         }
@@ -113,11 +115,14 @@ internal static class ReplicationSymptoms
     }
 
     /// <summary>Whether a follower is in any ISR of a leader, and whether it is missing in any.</summary>
-    private sealed class Roles
+    private sealed class Roles(bool isInAllIsrs)
     {
         public bool IsInSync { get; set; }
 
         public bool IsCatchingUp { get; set; }
+
+        /// <summary>True if no further partition can change them.</summary>
+        public bool AreKnown => IsInSync && (IsCatchingUp || isInAllIsrs);
     }
 
     private sealed record Stall(int Follower, NodeVitalsLink Link, Impact Impact, bool IsConfirmed)

@@ -25,7 +25,7 @@ data NodeVitals v0 flexible v0+
     Address      string
     SilentMs     int32
     LatePercent  int8
-    HasAnswered  bool  # since the peer's registration has changed last
+    HasAnswered  bool  # since the peer's registration has changed last; presumed between groups, unless an end has just started
     WasReached   bool  # ever, at this address
     LockoutMs    int32   v0+ tag0  # for how long new connections have failed, although the peer runs
     HadLockout   bool    v0+ tag1  # now or recently

@@ -25,7 +25,7 @@ internal sealed class VitalsMonitor : ILaneOwner
     private readonly FetchMeter _fetches;
     private readonly FindingsLog _log;
     private readonly ActionTimer _timer;
-    private readonly Dictionary<int, string> _lastCauses = [];
+    private readonly FindingsPublisher _findings;
     private (ProcessorLoop Loop, LanePulse Pulse)[] _loops = [];
     private ImmutableArray<int> _blamedForLinks = [];
     private OwnVitals? _own;
@@ -44,6 +44,7 @@ internal sealed class VitalsMonitor : ILaneOwner
         _extras = new ExtraLinks(_links, services.Settings.NodeId, services.Settings.Listeners.InterBrokerName);
         _fetches = new FetchMeter(services.Fetches, _links, _extras, _peers);
         _log = new FindingsLog(services.Log);
+        _findings = new FindingsPublisher(services, _log);
         _timer = new ActionTimer(Tick);
         Certificates = new CertificateMeter(services);
     }
@@ -143,7 +144,7 @@ internal sealed class VitalsMonitor : ILaneOwner
         _guard?.IsSuspected = verdict.Stopping.Contains(own.NodeId);
         _guard?.Check(lane.Now);
         if (isActiveController) _services.Metadata.Tasks.Demotions.Submit(verdict);
-        Publish(verdict, lane.Now, agreedMs);
+        _findings.Publish(verdict, _guard, lane.Now, agreedMs);
     }
 
     private void OnProbed(byte[] encoded)
@@ -192,28 +193,5 @@ internal sealed class VitalsMonitor : ILaneOwner
             ActiveController = _services.Metadata.LeaderId,
             DoAllNodesReport = _peers.HaveAllBrokersReported(image) && !_links.Exchanges.Any(static link => link.IsUnsupported),
         };
-    }
-
-    private void Publish(HealthVerdict verdict, Instant now, long agreedMs)
-    {
-        foreach (int id in _lastCauses.Keys)
-        {
-            if (!verdict.Survey.Demoted.Contains(id) && verdict.FindHarm(id) is null) _lastCauses.Remove(id);
-        }
-        foreach (Diagnosis diagnosis in verdict.Diagnoses.Where(static diagnosis => diagnosis.Impact != Impact.None))
-            _lastCauses.TryAdd(diagnosis.NodeId, diagnosis.Cause);
-
-        ImmutableArray<NodeFinding> findings = NodeFinding.Of(verdict, _lastCauses);
-
-        // Seen from an isolated node, the others are silent. That says nothing about them.
-        if (_guard is { IsIsolated: true }) findings = findings.RemoveAll(finding => finding.NodeId != _services.Settings.NodeId);
-        if (_guard?.Refusal is { } refusal)
-            findings = [refusal, .. findings.Where(static finding => finding.Kind != NodeFinding.NodeDemoted)];
-        if (_services.Standing.FindRefusals?.Invoke(now) is { } refusals) findings = findings.Add(refusals);
-        findings = findings.AddRange(_services.Standing.FindRelayFaults?.Invoke(now) ?? []);
-        findings = findings.AddRange(_services.Standing.FindStoreFaults?.Invoke() ?? []);
-        findings = findings.AddRange(CertificateExpiry.Find(verdict.Survey, _services.Settings.NodeId, agreedMs));
-        _services.Standing.SetFindings(findings);
-        _log.Follow(findings, now);
     }
 }

@@ -9,7 +9,7 @@ public sealed class BusyOrStuckTests
     [InlineData(0, false, 2_500, false)] // it hangs
     [InlineData(1, true, 2_500, false)] // it crawls from wait to wait
     [InlineData(500, false, 2_500, true)] // an endless loop
-    [InlineData(50, false, 250, true)] // a short task on a crowded machine
+    [InlineData(10, false, 50, true)] // a short task on a crowded machine
     [InlineData(50, true, 0, false)] // a backlog
     [InlineData(null, true, 0, false)]
     [InlineData(null, false, 2_500, false)]

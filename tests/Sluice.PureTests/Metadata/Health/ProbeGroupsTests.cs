@@ -71,6 +71,17 @@ public sealed class ProbeGroupsTests
     public void The_late_probes_of_one_end_suffice_between_two_groups() =>
         Assert.Equal(Sickness.LinkLossy, _survey.Link(51, 50, LinkKind.Broker, link => link.LatePercent = 31).Judge().Outlier?.Sickness);
 
+    [Theory]
+    [InlineData(0, 2_500, 50)]
+    [InlineData(50, 4_500, null)]
+    [InlineData(50, 5_000, 50)]
+    public void An_overloaded_broker_gets_more_time_for_a_login_from_another_group(sbyte busyPercent, int silentMs, int? outlier)
+    {
+        _survey.Link(51, 50, LinkKind.Broker, link => (link.SilentMs, link.WasReached) = (silentMs, false));
+
+        Assert.Equal(outlier, _survey.With(50, vitals => vitals.BusyPercent = busyPercent).Judge().Outlier?.NodeId);
+    }
+
     [Fact]
     public void The_partitions_are_looked_at_once_however_many_fetches_are_overdue()
     {

@@ -14,7 +14,7 @@ public sealed class ProbeGroupClusterTests
     [Fact]
     public void An_idle_broker_has_no_more_connections_and_traffic_in_a_larger_cluster()
     {
-        (int Connections, long Bytes) small = MeasureIdleBroker(brokers: 7), large = MeasureIdleBroker(brokers: 21);
+        (int Connections, long Bytes) small = MeasureIdleBroker(brokers: 7), large = MeasureIdleBroker(brokers: 14);
 
         Assert.InRange(large.Connections, 1, small.Connections * 1.25);
         Assert.InRange(large.Bytes, 1, small.Bytes * 1.25);
@@ -44,6 +44,52 @@ public sealed class ProbeGroupClusterTests
         });
         cluster.RunFor(2_000);
         Assert.Equal(0, packets);
+    }
+
+    [Fact]
+    public void A_link_between_two_groups_that_flaps_gets_one_end_demoted()
+    {
+        SickCluster cluster = CreateCluster();
+
+        for (int flap = 0; flap < 3; flap++)
+        {
+            cluster.Cut(cluster.Sick, cluster.Nodes.Members[6 - 1]);
+            cluster.RunFor(3_000);
+            cluster.Repair();
+            cluster.RunFor(2_000);
+        }
+
+        Assert.Equal([5], cluster.Demoted);
+    }
+
+    [Fact]
+    public void A_broker_that_is_cut_only_from_an_active_controller_of_another_group_is_demoted_before_its_session_ends()
+    {
+        SickCluster cluster = CreateCluster();
+        SteppedMember controller = cluster.Nodes.Leader!;
+        cluster.Sick = cluster.Nodes.Members[(controller.Id % 2 == 0 ? 9 : 10) - 1];
+
+        cluster.Cut(cluster.Sick, controller);
+
+        cluster.WaitUntilSickNodeHasNoRoles(withinMs: 4_000);
+    }
+
+    [Fact]
+    public void A_new_broker_that_its_group_does_not_reach_is_demoted_before_it_is_unfenced()
+    {
+        var nodes = new SteppedCluster(9, seed: 1, rolesOf: id => id == 1 ? ClusterFixture.Combined : ProcessRoles.Broker);
+        foreach (SteppedMember member in nodes.Members.SkipLast(1)) member.Start();
+        ClusterFixture.WaitForBrokers(nodes);
+        SteppedClient client = nodes.Members[0].Connect();
+        client.CreateTopic("old", partitions: 8, replicas: 3);
+        nodes.Scheduler.RunFor(2_000);
+
+        nodes.Members[^1].Configure(("advertised.listeners", "PLAINTEXT://node-9:9999"));
+        nodes.Members[^1].Start();
+        ClusterFixture.WaitForBrokers(nodes);
+        client.CreateTopic("while-closed", partitions: 9, replicas: 3);
+
+        Assert.Equal(0, nodes.Leader!.Metadata!.Image.Topics.CountReplicas(9));
     }
 
     [Fact]

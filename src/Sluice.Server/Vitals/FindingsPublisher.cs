@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+using Sluice.Base;
+using Sluice.Metadata.Health;
+
+namespace Sluice.Server.Vitals;
+
+/// <summary>Turns each verdict into this node's findings, and shows them to requests and in the log. Owned by the vitals lane.</summary>
+internal sealed class FindingsPublisher(VitalsServices services, FindingsLog log)
+{
+    private readonly Dictionary<int, string> _lastCauses = [];
+
+    public void Publish(HealthVerdict verdict, LeaderGuard? guard, Instant now, long agreedMs)
+    {
+        foreach (int id in _lastCauses.Keys)
+        {
+            if (!verdict.Survey.Demoted.Contains(id) && verdict.FindHarm(id) is null) _lastCauses.Remove(id);
+        }
+        foreach (Diagnosis diagnosis in verdict.Diagnoses.Where(static diagnosis => diagnosis.Impact != Impact.None))
+            _lastCauses.TryAdd(diagnosis.NodeId, diagnosis.Cause);
+
+        ImmutableArray<NodeFinding> findings = NodeFinding.Of(verdict, _lastCauses);
+
+        // Seen from an isolated node, the others are silent. That says nothing about them.
+        if (guard is { IsIsolated: true }) findings = findings.RemoveAll(finding => finding.NodeId != services.Settings.NodeId);
+        if (guard?.Refusal is { } refusal)
+            findings = [refusal, .. findings.Where(static finding => finding.Kind != NodeFinding.NodeDemoted)];
+        if (services.Standing.FindRefusals?.Invoke(now) is { } refusals) findings = findings.Add(refusals);
+        findings = findings.AddRange(services.Standing.FindRelayFaults?.Invoke(now) ?? []);
+        findings = findings.AddRange(services.Standing.FindStoreFaults?.Invoke() ?? []);
+        findings = findings.AddRange(CertificateExpiry.Find(verdict.Survey, services.Settings.NodeId, agreedMs));
+        services.Standing.SetFindings(findings);
+        log.Follow(findings, now);
+    }
+}
