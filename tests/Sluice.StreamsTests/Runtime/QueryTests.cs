@@ -1,8 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Sluice.Protocol;
@@ -10,17 +8,12 @@ using Sluice.Streams;
 using Sluice.Streams.Hosting;
 using Sluice.Testing;
 using Xunit;
+using static Sluice.StreamsTests.Runtime.LoopbackWeb;
 
 namespace Sluice.StreamsTests.Runtime;
 
 public sealed class QueryTests : ShopFixture
 {
-    private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false })
-    {
-        Timeout = Patience,
-        DefaultRequestHeaders = { { "Authorization", "Bearer ann" } },
-    };
-
     [Fact]
     public async Task Each_instance_serves_all_keys_over_HTTP_and_never_a_part_of_them()
     {
@@ -86,27 +79,10 @@ public sealed class QueryTests : ShopFixture
         foreach (Instance instance in instances) await instance.IdleAsync();
     }
 
-    private static async Task<string> GetAsync(string url, HttpStatusCode status = HttpStatusCode.OK)
-    {
-        using HttpResponseMessage response = await Http.GetAsync(new Uri(url), Token);
-        string text = await response.Content.ReadAsStringAsync(Token);
-        Assert.True(response.StatusCode == status, $"{url}: {response.StatusCode} {text}");
-        return text;
-    }
-
     /// <summary>The server starts first, because the instance must know its port. Routes are read at the first request.</summary>
     private async Task<(Instance, WebApplication)> ServeAsync(string name)
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        builder.Services.AddRoutingCore();
-        WebApplication web = builder.Build();
-        web.Use((http, next) => (web.Configuration["redirect"], http.Request.Headers.Authorization.Count) switch
-        {
-            ({ } target, _) => Results.Redirect(target).ExecuteAsync(http),
-            (_, 0) => Results.Unauthorized().ExecuteAsync(http),
-            _ => next(http),
-        });
+        WebApplication web = CreateServer();
         var routes = web.MapGroup("");
         await web.StartAsync(Token);
         Instance shop = await StartAsync(CountAndVisits, name, options => options.Endpoint = web.Urls.Single());

@@ -69,9 +69,7 @@ internal sealed class GroupReset : FriendlyCommand
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
-        bool deletesState = !_scope.IsShareOnly && run.Get(_state);
-        if (deletesState && (run.Get(_undo) || run.Get(_topics) is [_, ..] || _partitions.Read(run) is [_, ..]))
-            throw CommandFailedException.Usage("--state resets the whole application. Leave out --undo, --topic and --partition.");
+        bool deletesState = DeletesState(run);
         if (run.Get(_undo)) return await UndoAsync(run);
         if (run.Get(_entry) is not null) throw CommandFailedException.Usage("--entry names what --undo takes back. Add --undo.");
         if ((run.Get(_to) is null) == (run.Get(_shift) is null))
@@ -110,6 +108,14 @@ internal sealed class GroupReset : FriendlyCommand
 
     private static async Task<string> ExplainAbsenceAsync(IAdminClient admin, string name) =>
         await UndoHints.DescribeDeletedGroupAsync(admin, name) is { } deletion ? $"\n{deletion}" : await admin.SuggestGroupAsync(name);
+
+    private bool DeletesState(CommandRun run)
+    {
+        if (_scope.IsShareOnly || !run.Get(_state)) return false;
+        if (run.Get(_undo) || run.Get(_topics) is [_, ..] || _partitions.Read(run) is [_, ..])
+            throw CommandFailedException.Usage("--state resets the whole application. Leave out --undo, --topic and --partition.");
+        return true;
+    }
 
     private async Task<int> UndoAsync(CommandRun run)
     {
