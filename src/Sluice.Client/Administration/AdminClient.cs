@@ -10,7 +10,6 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     private readonly LogDirectoryAdmin _directories;
     private readonly BatchAdmin _batches;
     private readonly ConfigAdmin _configs;
-    private readonly QuotaAdmin _quotas;
     private readonly GroupAdmin _groups;
     private readonly GroupOffsetAdmin _offsets;
     private readonly ShareOffsetAdmin _shareOffsets;
@@ -30,7 +29,6 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
         _directories = new LogDirectoryAdmin(calls, requests);
         _batches = new BatchAdmin(calls, requests, this);
         _configs = new ConfigAdmin(calls, requests);
-        _quotas = new QuotaAdmin(calls, requests);
         _groups = new GroupAdmin(calls, requests);
         _offsets = new GroupOffsetAdmin(calls, requests);
         _shareOffsets = new ShareOffsetAdmin(calls, requests);
@@ -172,13 +170,6 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
 
     public Task<IReadOnlyList<ConfigTarget>> ListConfigTargetsAsync(ConfigTargetType? type, CancellationToken cancellationToken) =>
         _configs.ListConfigTargetsAsync(type, cancellationToken);
-
-    public Task<IReadOnlyList<ClientQuota>> DescribeClientQuotasAsync(CancellationToken cancellationToken) =>
-        _quotas.DescribeClientQuotasAsync(cancellationToken);
-
-    public Task AlterClientQuotasAsync(
-        QuotaClients clients, IReadOnlyDictionary<string, double?> limits, bool validateOnly, CancellationToken cancellationToken) =>
-        _quotas.AlterClientQuotasAsync(clients, limits, validateOnly, cancellationToken);
 
     public Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken) =>
         _groups.ListGroupsAsync(cancellationToken);

@@ -1,8 +1,9 @@
 namespace Sluice.Administration;
 
-/// <summary>The part of <see cref="AdminClient"/> for ACLs, users and delegation tokens.</summary>
+/// <summary>The part of <see cref="AdminClient"/> for what clients may do: ACLs, users, tokens and quotas.</summary>
 internal abstract class SecurityAdminClient(AdminCalls calls, AdminRequests requests) : ISecurityAdmin
 {
+    private readonly QuotaAdmin _quotas = new(calls, requests);
     private readonly AclAdmin _acls = new(calls, requests);
     private readonly UserAdmin _users = new(calls, requests);
     private readonly DelegationTokenAdmin _tokens = new(calls, requests);
@@ -46,4 +47,11 @@ internal abstract class SecurityAdminClient(AdminCalls calls, AdminRequests requ
     public Task<IReadOnlyList<DelegationToken>> ListDelegationTokensAsync(
         IEnumerable<KafkaPrincipal>? users, CancellationToken cancellationToken) =>
         _tokens.ListDelegationTokensAsync(users, cancellationToken);
+
+    public Task<IReadOnlyList<ClientQuota>> DescribeClientQuotasAsync(CancellationToken cancellationToken) =>
+        _quotas.DescribeClientQuotasAsync(cancellationToken);
+
+    public Task AlterClientQuotasAsync(
+        QuotaClients clients, IReadOnlyDictionary<string, double?> limits, bool validateOnly, CancellationToken cancellationToken) =>
+        _quotas.AlterClientQuotasAsync(clients, limits, validateOnly, cancellationToken);
 }
