@@ -13,7 +13,7 @@ internal sealed record Area(string Name, string Project, string Files, params Te
         + "|Logs/(LogLoader|LogRecovery|SegmentRecovery|LogReplay|LogLeftovers|LostFiles)"
         + @"|Segments/(SoundBatchSearch|BatchSearch|DamagedLength|\w*Header)";
 
-    private const string ElectionFiles = "Controller/(PartitionChange|IsrChanges|IsrBarriers|LeaderAndIsrChanges"
+    private const string ElectionFiles = "Controller/(PartitionChange|IsrChanges|IsrBarriers|LeaderAndIsrChanges|Departure"
         + "|PreferredAndUncleanElections|BestLogElections|LogComparison|LogEnd|BrokerReports)";
 
     private const string DuplicateFiles = @"Producers/(SequenceAndEpochChecks|Sequences|ProducerData)\.cs";

@@ -5,6 +5,7 @@ using Sluice.Metadata.Records;
 using Sluice.Metadata.Snapshots;
 using Sluice.Protocol.Messages;
 using Sluice.Replication.Raft;
+using Sluice.Server.Quorum.Controllers;
 using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Quorum;
@@ -109,9 +110,10 @@ internal sealed class CommittedMetadata(MetadataLog log, RemovedReplicas removed
     public void OnStepEnded() => _bytesInStep = 0;
 
     /// <summary>The controller on this node has appended a batch. Its image need not be built, and kept, a second time.</summary>
-    public void OnPrepared(MetadataBatch batch, MetadataDelta delta, MetadataImage image)
+    public void OnAppended(PreparedDecision decision)
     {
-        if (batch.SizeBytes >= MinAdoptedBytes) _prepared.Enqueue(new Prepared(batch.BaseOffset, batch.SizeBytes, delta, image));
+        if (decision is { Batches: [{ SizeBytes: >= MinAdoptedBytes } batch], Delta: { } delta })
+            _prepared.Enqueue(new Prepared(batch.BaseOffset, batch.SizeBytes, delta, decision.Next.Written));
     }
 
     /// <summary>This node does not lead any more, so other records may get the offsets of those that are not committed.</summary>

@@ -325,7 +325,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     internal bool TryAppend(ActiveController active, PreparedDecision decision, Lane lane)
     {
         if (!active.TryAppend(decision, lane)) return false;
-        if (decision is { Batches: [var batch], Delta: { } delta }) _committed.OnPrepared(batch, delta, decision.Next.Written);
+        _committed.OnAppended(decision);
         UncleanElections += decision.CountUncleanElections();
         return true;
     }

@@ -68,10 +68,8 @@ internal sealed class ActiveController(
     public PreparedDecision Prepare(
         IReadOnlyList<MetadataRecord> records, bool isAtomic, Lane lane, long maxBytes = long.MaxValue, Sweep? sweep = null)
     {
-        if (records.Count == 0) return new PreparedDecision([], [], controller.View)
-        {
-            Changes = sweep is null ? [] : Describe(controller.View),
-        };
+        if (records.Count == 0)
+            return new PreparedDecision([], [], controller.View) { Changes = sweep is null ? [] : Describe(controller.View) };
         long baseOffset = quorum.Node.Log.EndOffset;
         IReadOnlyList<byte[]> encoded = writer.EncodeRecords(records, isAtomic, baseOffset, epoch, lane.NowMs, maxBytes);
         var batches = new List<MetadataBatch>(encoded.Count);
