@@ -94,10 +94,14 @@ internal sealed class PretendedBroker : LaneTimer
 
     public override void Fire(Lane lane)
     {
-        lane.Arm(this, lane.Now.PlusMs(HealthLimits.TickMs));
+        long delayMs = lane.Now.MsSince(Due);
+        if (delayMs >= HealthLimits.LateMs / 3) _fleet.LateTicks++;
+
+        // Each keeps its phase. Otherwise all would tick together after one pause of the lane.
+        lane.Arm(this, Due.PlusMs(((delayMs / HealthLimits.TickMs) + 1) * HealthLimits.TickMs));
         if (!IsUp) return;
         UpAt = lane.Now;
-        if (_fleet.Setup.SendsProbes) Probes.Tick();
+        if (_fleet.Setup.SendsProbes) Probes.Tick(delayMs);
         _line.LeaveFormerLeader();
         if (_isAsking) return;
         if (_epoch < 0) Register();

@@ -62,6 +62,9 @@ internal sealed class PretendedBrokers : ILaneOwner, IDisposable
     /// </summary>
     public bool AreFetching { get => _areFetching; set => _areFetching = value; }
 
+    /// <summary>How often the quick lane has been late for a broker's tick. Only for that lane.</summary>
+    public long LateTicks { get; set; }
+
     public bool AreAllActive => All.All(static broker => broker.IsActive);
 
     /// <summary>Starts further brokers, until there are so many.</summary>

@@ -21,9 +21,16 @@ internal sealed class PretendedProbes(PretendedBrokers fleet, BrokerSettings set
     private List<LinkTarget> _targets = [];
     private ClusterImage? _followed;
     private byte[] _vitals = [];
+    private TickWindow _busyTicks;
+    private long _knownLateTicks;
 
-    public void Tick()
+    public void Tick(long delayMs)
     {
+        // Like a real node, it says when it has waited for a processor, or its late answers would look like lost packets.
+        _busyTicks.AddMany(delayMs / HealthLimits.TickMs);
+        _busyTicks.Add(fleet.LateTicks != _knownLateTicks);
+        _knownLateTicks = fleet.LateTicks;
+
         MetadataImage image = fleet.Image;
         foreach (ExchangeLink link in _links.Values) link.Measure();
         if (!ReferenceEquals(_followed, image.Cluster)) Follow(image);
@@ -82,6 +89,7 @@ internal sealed class PretendedProbes(PretendedBrokers fleet, BrokerSettings set
             NodeId = settings.NodeId,
             ClusterId = fleet.Setup.ClusterId,
             MetadataOffset = image.Provenance.Offset,
+            BusyPercent = _busyTicks.Percent,
             MinInSyncReplicas = 1,
             ReachedListeners = [PretendedBrokers.Listener],
             Links = [.. _links.Values.Where(static link => !link.IsGood && !link.IsAbsent).Select(static link => link.Describe())],
