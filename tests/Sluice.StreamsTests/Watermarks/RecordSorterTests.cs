@@ -39,6 +39,15 @@ public sealed class RecordSorterTests
     }
 
     [Fact]
+    public void A_record_without_key_and_value_takes_room_too()
+    {
+        var sorter = new RecordSorter(0, SortCursor.None);
+        Assert.Equal(-1, sorter.HighestTime);
+        sorter.Add(Record(0) with { Key = null, Value = null }, time: 0);
+        Assert.Equal(RecordSorter.RecordBytes, sorter.Bytes);
+    }
+
+    [Fact]
     public void The_header_for_the_order_is_removed_and_others_stay()
     {
         Headers alone = OrderHeader.Add(Headers.Empty, 70), among = OrderHeader.Add(new Headers().Add("trace", "x"), 80);

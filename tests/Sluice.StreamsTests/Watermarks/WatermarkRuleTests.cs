@@ -77,7 +77,7 @@ public sealed class WatermarkRuleTests
     public void A_watermark_holds_after_its_records_are_read_and_clock_timers_after_they_are_processed()
     {
         var input = new InputWatermarks();
-        Assert.Null(input.Next);
+        Assert.Equal((null, -1), (input.Next, input.CaughtUpMs));
         for (int poll = 1; poll <= 3; poll++) input.Add(new(poll, poll, poll, ClockMs: 1000 * poll), end: 10 * poll);
 
         Assert.Equal((-1, -1), After(read: 9, processed: 0));
@@ -93,6 +93,20 @@ public sealed class WatermarkRuleTests
             input.OnProcessed(processed);
             return (input.Current.Close, input.CaughtUpMs);
         }
+    }
+
+    [Fact]
+    public void A_long_backlog_keeps_its_first_and_last_watermarks_and_none_goes_back()
+    {
+        var input = new InputWatermarks();
+        for (int poll = 1; poll <= 5000; poll++) input.Add(new(poll, poll, poll, poll), end: poll);
+        input.Add(Watermark.None, end: 5000);
+
+        input.OnRead(2);
+        input.OnProcessed(0);
+        Assert.Equal((1, -1), (input.Current.Close, input.CaughtUpMs));
+        input.OnRead(5000);
+        Assert.Equal(new Watermark(5000, 5000, 5000, 5000), input.Current);
     }
 
     [Fact]

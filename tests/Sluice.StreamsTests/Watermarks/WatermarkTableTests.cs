@@ -49,6 +49,15 @@ public sealed class WatermarkTableTests
     }
 
     [Fact]
+    public void An_idle_partition_with_an_open_window_lets_the_records_of_others_go()
+    {
+        Commit(In0, offset: 5, end: 5, time: 50);
+        Commit(In1, offset: 1, end: 1, time: 10, held: 5);
+        Poll();
+        Assert.Equal((50, 5), (First.Watermark.Release, First.Watermark.Close));
+    }
+
+    [Fact]
     public void A_new_partition_and_one_without_a_leader_are_not_idle()
     {
         Poll();
