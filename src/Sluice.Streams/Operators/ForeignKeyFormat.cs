@@ -8,7 +8,7 @@ namespace Sluice.Streams.Operators;
 /// The bytes of a foreign-key join. A prefix is a foreign key after its length, which is a big-endian int32.
 /// <code>
 ///                       key                   value
-/// subscription topic    foreign key           1 to subscribe or 0 to cancel; primary key
+/// subscription topic    foreign key           a SubscriptionKind; primary key
 /// response topic        primary key           prefix; 1 and the right value, or 0 if there is none
 /// </code>
 /// </summary>
@@ -27,10 +27,10 @@ internal sealed record ForeignKeyFormat<TKey, TForeignKey, TRight>(
         return prefix;
     }
 
-    public ReadOnlyMemory<byte> WriteSubscription(TKey key, bool subscribes, ArrayBufferWriter<byte> buffer)
+    public ReadOnlyMemory<byte> WriteSubscription(TKey key, SubscriptionKind kind, ArrayBufferWriter<byte> buffer)
     {
         buffer.ResetWrittenCount();
-        buffer.Write([subscribes ? (byte)1 : (byte)0]);
+        buffer.Write([(byte)kind]);
         Keys.Serialize(key, buffer, new(MessageComponentType.Key, ResponseTopic));
         return buffer.WrittenMemory;
     }
@@ -44,12 +44,11 @@ internal sealed record ForeignKeyFormat<TKey, TForeignKey, TRight>(
         return buffer.WrittenMemory;
     }
 
-    /// <summary>Returns true if the record subscribes, and false if it cancels.</summary>
-    public bool ReadSubscription(ReadOnlySpan<byte> value, out ReadOnlySpan<byte> primaryKey)
+    public SubscriptionKind ReadSubscription(ReadOnlySpan<byte> value, out ReadOnlySpan<byte> primaryKey)
     {
-        if (value is not [0 or 1, ..]) throw Foreign(SubscriptionTopic);
+        if (value is not [<= (byte)SubscriptionKind.CancelAndRespond, ..]) throw Foreign(SubscriptionTopic);
         primaryKey = value[1..];
-        return value[0] == 1;
+        return (SubscriptionKind)value[0];
     }
 
     public TKey ReadKey(ReadOnlySpan<byte> key) =>

@@ -63,9 +63,11 @@ internal sealed class ForeignKeyJoin<TKey, TLeft, TForeignKey, TRight>(
             Maybe<TForeignKey> from = ForeignKeyOf(key, change.Old), to = ForeignKeyOf(key, change.Value);
             bool stays = from.Exists && to.Exists
                 && _format.WritePrefix(from.Value, buffer).SequenceEqual(_format.WritePrefix(to.Value, other));
+            SubscriptionKind ending = kind == JoinKind.Inner && !to.Exists ? SubscriptionKind.CancelAndRespond : SubscriptionKind.Cancel;
             if (from.Exists && !stays)
-                outlet.Send(new(from, new(_format.WriteSubscription(key, subscribes: false, buffer)), change.Time, change.Headers));
-            if (to.Exists) outlet.Send(new(to, new(_format.WriteSubscription(key, subscribes: true, buffer)), change.Time, change.Headers));
+                outlet.Send(new(from, new(_format.WriteSubscription(key, ending, buffer)), change.Time, change.Headers));
+            if (to.Exists)
+                outlet.Send(new(to, new(_format.WriteSubscription(key, SubscriptionKind.Subscribe, buffer)), change.Time, change.Headers));
         });
     }
 
@@ -74,13 +76,18 @@ internal sealed class ForeignKeyJoin<TKey, TLeft, TForeignKey, TRight>(
         var buffer = new ArrayBufferWriter<byte>();
         rows.Read((in change) =>
         {
-            // No response will come for a row that is deleted or refers to nothing.
-            if (!ForeignKeyOf(change.Key.Value, change.Value).Exists) outlet.Send(change.With(Combine(change.Value, partner: default)));
+            // In a left join, no response will come for a row that is deleted or refers to nothing.
+            if (kind == JoinKind.Left && !ForeignKeyOf(change.Key.Value, change.Value).Exists)
+                outlet.Send(change.With(Combine(change.Value, partner: default)));
         });
         responses.Read((in response) =>
         {
             Maybe<TLeft> row = rows.Find!(response.Key.Value, out _);
-            if (ForeignKeyOf(response.Key.Value, row) is not { Exists: true } current) return;
+            if (ForeignKeyOf(response.Key.Value, row) is not { Exists: true } current)
+            {
+                if (kind == JoinKind.Inner) outlet.Send(response.With(Combine(row, partner: default)));
+                return;
+            }
             ReadOnlySpan<byte> prefix = _format.WritePrefix(current.Value, buffer), value = response.Value.Value.Span;
             if (value.StartsWith(prefix)) outlet.Send(response.With(Combine(row, _format.ReadValue(value[prefix.Length..]))));
         });

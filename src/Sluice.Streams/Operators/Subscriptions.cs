@@ -39,16 +39,15 @@ internal sealed class Subscriptions<TKey, TForeignKey, TRight>
 
     public void Receive(in Item<TForeignKey, ReadOnlyMemory<byte>> item)
     {
-        bool subscribes = _format.ReadSubscription(item.Value.Value.Span, out ReadOnlySpan<byte> primaryKey);
+        SubscriptionKind kind = _format.ReadSubscription(item.Value.Value.Span, out ReadOnlySpan<byte> primaryKey);
         int prefixBytes = _format.WritePrefix(item.Key.Value, _key).Length;
         _key.Write(primaryKey);
-        if (!subscribes)
-        {
+        if (kind != SubscriptionKind.Subscribe)
             _store.Raw.Delete(_key.WrittenSpan, SubscriptionTime, tag: 0, item.Time);
-            return;
-        }
-        if (!_store.Raw.TryGet(_key.WrittenSpan, SubscriptionTime, tag: 0, out _))
+        else if (!_store.Raw.TryGet(_key.WrittenSpan, SubscriptionTime, tag: 0, out _))
             _store.Raw.Put(_key.WrittenSpan, SubscriptionTime, tag: 0, [1], item.Time);
+        if (kind == SubscriptionKind.Cancel) return;
+
         Maybe<TRight> value = _table.Find!(item.Key.Value, out long time);
         ReadOnlyMemory<byte> response = _format.WriteResponse(_key.WrittenSpan[..prefixBytes], value, _response);
         _responses.Send(new(new(_format.ReadKey(primaryKey)), new(response), Math.Max(item.Time, time), item.Headers));

@@ -15,7 +15,7 @@ public sealed class HostedTableStepsTests : ShopFixture
             await Kafka.Admin.CreateTopicAsync(topic, partitions, cancellationToken: Token);
         var random = new Random(7);
         Dictionary<string, string> orders = [], customers = [];
-        Instance one = await StartAsync(Define);
+        Instance one = await StartAsync(Define, configure: options => options.Concurrency = 8);
         await ChangeAndCompareAsync(one);
         Instance two = await StartAsync(Define, "two", options => options.UseSqlite());
         await UntilAsync(() => two.Status.Partitions.Count > 0);
@@ -28,6 +28,8 @@ public sealed class HostedTableStepsTests : ShopFixture
             var (left, right) = (streams.Table<string, string>("orders"), streams.Table<string, string>("customers"));
             var inner = left.Join("inner", right, order => order[..2]).Select(pair => pair.Left + pair.Right);
             inner.To("inner");
+            left.ToStream().ForEach(async (_, _) => await Task.Yield());
+            right.ToStream().ForEach(async (_, _) => await Task.Yield());
             left.LeftJoin("left", right, order => order[..2]).Select(pair => pair.Left + pair.Right).To("left");
             if (leadsToWindows) inner.ToStream().GroupByKey().Window(TimeWindows.Tumbling(TimeSpan.FromSeconds(1))).Count("changes");
         }
