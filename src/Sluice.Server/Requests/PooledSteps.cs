@@ -20,8 +20,8 @@ internal sealed class PooledSteps(RequestContext context, BlockingPool pool, IEn
     /// <summary>If it is set, it gets the response on a lane of the pool, and must send it.</summary>
     public Action<IMessage>? OnDone { get; init; }
 
-    /// <summary>True if any number of such requests may wait, as long as there is memory for them.</summary>
-    public bool IsLimitedOnlyByMemory { get; init; }
+    /// <summary>True if no step uses a disk. Any number of such requests may wait, as long as there is memory for them.</summary>
+    public bool IsFromMemory { get; init; }
 
     /// <summary>The steps of a response that is made in one piece.</summary>
     public static IEnumerable<IMessage?> One(Func<IMessage> create)
@@ -34,9 +34,9 @@ internal sealed class PooledSteps(RequestContext context, BlockingPool pool, IEn
     {
         if (!pool.Requests.TryHold(_heldBytes)) return false;
         context.OnClosed(this);
-        if (IsLimitedOnlyByMemory)
+        if (IsFromMemory)
         {
-            pool.ContinuePatiently(this);
+            pool.RunFromMemory(this);
             return true;
         }
         if (pool.TryRunPatiently(this)) return true;
@@ -65,7 +65,8 @@ internal sealed class PooledSteps(RequestContext context, BlockingPool pool, IEn
             else OnDone(response);
             return false;
         }
-        pool.ContinuePatiently(this); // another lane may do that at once
+        if (IsFromMemory) pool.RunFromMemory(this);
+        else pool.ContinuePatiently(this); // another lane may do that at once
         return true;
     }
 }

@@ -13,6 +13,7 @@ internal sealed class BlockingPool
     private const int QueueLimit = 256;
 
     private readonly Func<int, Worker?> _createWorker;
+    private readonly Worker _describer;
     private readonly Lock _largeBatch = new();
     private readonly long _plainBytes; // of all workers
     private readonly Queue<IPoolWork> _patient = []; // also the lock for both queues
@@ -34,6 +35,8 @@ internal sealed class BlockingPool
             _workers[i] = new Worker(lane, maxPlainBytes, _largeBatch);
         }
         _inUse = workers;
+        Lane describer = scheduler.Create(new LaneSettings("describer"), PassiveLaneOwner.Instance, transport: null, fault);
+        _describer = new Worker(describer, maxPlainBytes, _largeBatch);
         _createWorker = i => scheduler.TryCreate($"pool-{i}", fault) is { } added ? new Worker(added, maxPlainBytes, _largeBatch) : null;
     }
 
@@ -72,6 +75,12 @@ internal sealed class BlockingPool
     /// one such request. Producers get three of four turns.
     /// </summary>
     public void RunBatches(IPoolWork work) => TryQueue(_batches, work, int.MaxValue);
+
+    /// <summary>
+    /// Like <see cref="Run"/>, for a response that is made from memory alone. These have a lane of their own: the other workers may hang on
+    /// a disk, and just then clients need metadata to find their new leaders.
+    /// </summary>
+    public void RunFromMemory(IPoolWork work) => _describer.Lane.Post(new Item(_describer, work));
 
     private bool TryQueue(Queue<IPoolWork> queue, IPoolWork work, int limit)
     {
@@ -112,12 +121,13 @@ internal sealed class BlockingPool
         });
     }
 
-    /// <summary>Calls <paramref name="onDrained"/> on one of the lanes when everything that was posted before is done.</summary>
+    /// <summary>Calls <paramref name="onDrained"/> on one of the lanes when all earlier work that may use files is done.</summary>
     public void Drain(Action onDrained) => _workers.Select(static worker => worker.Lane).ToArray().Drain(onDrained);
 
     public void Stop(IScheduler scheduler)
     {
         foreach (Worker worker in _workers) scheduler.Stop(worker.Lane);
+        scheduler.Stop(_describer.Lane);
     }
 
     /// <summary>A lane and the memory that the work on it can use.</summary>

@@ -39,7 +39,7 @@ internal sealed class AllTopicsResponse(
         using TopicListing? all = listings.TakeTurn(_format, image, lane);
         if (all is null)
         {
-            pool.ContinuePatiently(this);
+            pool.RunFromMemory(this);
             return;
         }
 

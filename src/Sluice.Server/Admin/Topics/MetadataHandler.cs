@@ -46,7 +46,7 @@ internal sealed class MetadataHandler(AutoTopicCreation creation, BlockingPool p
         long entries = asksForAll ? view.Image.Topics.PartitionCount : CountEntries(request.Topics!, view.Image.Topics);
         if (asksForAll && entries > ResponsesBySize.MaxEntriesOnLoop)
         {
-            pool.ContinuePatiently(new AllTopicsResponse(
+            pool.RunFromMemory(new AllTopicsResponse(
                 context, view.Image, access, pool, listings, cluster => DescribeCluster(format, view, cluster, access, request))
             {
                 IncludesOperations = request.IncludeTopicAuthorizedOperations,

@@ -85,6 +85,37 @@ public sealed class LargeMetadataTests
         Assert.InRange(longestNs, 0, 4_000_000);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Clients_find_their_leaders_while_a_search_hangs_on_the_disk(bool namesTopics)
+    {
+        var request = new MetadataRequest { Topics = namesTopics ? [new() { Name = "a" }, new() { Name = "c" }] : null };
+        _node.Scheduler.Held = static lane => lane == "pool-0";
+
+        for (int i = 0; i < 20; i++)
+        {
+            _admin.Send(ApiKey.Metadata, Version, request);
+            _admin.Settle();
+            Assert.NotNull(_admin.TakeFrame());
+        }
+    }
+
+    [Fact]
+    public void Hundreds_of_clients_that_wait_for_metadata_leave_room_for_other_slow_requests()
+    {
+        SteppedClient[] clients = [.. Enumerable.Range(0, 300).Select(_ => _node.Connect().LogIn(SteppedLogins.NodeUser))];
+        _node.Scheduler.Held = static lane => lane != "processor-0";
+        foreach (SteppedClient client in clients) client.Send(ApiKey.Metadata, Version, new MetadataRequest { Topics = null });
+        _admin.Settle();
+
+        _admin.Send(ApiKey.DescribeConfigs, 4, new DescribeConfigsRequest { Resources = [new() { ResourceType = 2, ResourceName = "b" }] });
+        _admin.Settle();
+        _node.Scheduler.Held = null;
+
+        Assert.Equal(0, Assert.Single(_admin.Receive<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4).Results).ErrorCode);
+    }
+
     [Fact]
     public void A_listing_is_held_once_and_gives_its_memory_back_when_nobody_asks()
     {
