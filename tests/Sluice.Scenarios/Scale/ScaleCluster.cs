@@ -24,6 +24,7 @@ internal sealed class ScaleCluster : IDisposable
     private const string ClusterId = "4L6g3nShT-eMCtK--X86sw";
 
     private readonly ThreadScheduler _scheduler = new(TimeProvider.System);
+    private readonly Lock _ending = new();
 
     public ScaleCluster(ScaleOptions options, bool isKafka)
     {
@@ -117,7 +118,11 @@ internal sealed class ScaleCluster : IDisposable
         }
     }
 
-    public void EndNodes() => Array.ForEach(Nodes, static node => node.Dispose());
+    /// <summary>Each signal calls this on a thread of its own, while the campaign may be ending too.</summary>
+    public void EndNodes()
+    {
+        lock (_ending) Array.ForEach(Nodes, static node => node.Dispose());
+    }
 
     public void Dispose()
     {
