@@ -50,6 +50,45 @@ public sealed class MissingBrokerTests
         Assert.Contains("Some sizes and versions are left out.", result.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task While_groups_are_missing_from_the_list_a_reset_moves_offsets_but_deletes_no_state()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            static options =>
+            {
+                options.Topic("safe", 1, 3).Topic("shop-eu-sums-changelog", 1, 3);
+                options.BrokerConfig["offsets.topic.num.partitions"] = "2";
+                options.BrokerConfig["offsets.topic.replication.factor"] = "1";
+                (options.Brokers, options.UseTcp) = (3, true);
+            },
+            Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        await kafka.ProduceAsync("safe", "value", Token);
+        TestBroker own = await CreateGroupAsync("shop"), other = await CreateGroupAsync("shop-eu");
+        Assert.NotSame(own, other);
+        string flags = $"--yes -b {own.Address}";
+
+        cluster.Faults.On(ApiKey.ListGroups).ToBroker(other.Id).Times(int.MaxValue).DropConnection();
+        ProgramResult plain = RunningCommand.Run($"group reset shop --to end {flags}");
+        await other.StopAsync(Token);
+        while ((await kafka.Admin.DescribeClusterAsync(Token)).Brokers.Any(broker => broker.Id == other.Id && !broker.IsFenced))
+            await cluster.AdvanceAsync(TimeSpan.FromSeconds(1), Token);
+        ProgramResult withoutCoordinator = RunningCommand.Run($"group reset shop --to start --state {flags}");
+
+        Assert.True((plain.ExitCode, withoutCoordinator.ExitCode) == (0, 1), $"{plain}\n{withoutCoordinator}");
+        Assert.Contains("Cannot tell the topics", withoutCoordinator.Error, StringComparison.Ordinal);
+        Assert.Contains("shop-eu-sums-changelog", await kafka.Admin.ListTopicsAsync(includeInternal: false, Token));
+        Assert.Equal(1, Assert.Single(await kafka.Admin.ListGroupOffsetsAsync("shop", cancellationToken: Token)).Offset.Value);
+
+        async Task<TestBroker> CreateGroupAsync(string name)
+        {
+            await kafka.Admin.AlterGroupOffsetsAsync(name, [new("safe", 0, 0)], Token);
+            int coordinator = (await kafka.Admin.DescribeGroupAsync(name, Token)).CoordinatorId;
+            return cluster.Brokers.Single(broker => broker.Id == coordinator);
+        }
+    }
+
     private static Task<TestCluster> StartAsync() => TestCluster.StartAsync(
         static options =>
         {

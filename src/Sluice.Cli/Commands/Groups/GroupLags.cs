@@ -43,17 +43,17 @@ internal static class GroupLags
         run.Warn($"The lag is unknown in {Sentences.List(names)}, whose end can't be read now. 'sluice cluster health' looks closer.");
     }
 
+    /// <summary>It asks for the topic only while a broker is down, because many users may not, and brokers log each denial.</summary>
+    public static async Task<string?> FindCoordinatorGapAsync(IAdminClient admin)
+    {
+        if (!(await admin.DescribeClusterAsync()).Brokers.Any(static broker => broker.IsFenced)) return null;
+        return GroupCensus.FindCoordinatorGap((await admin.DescribeTopicsAsync([GroupCensus.OffsetsTopic]))[0].Value);
+    }
+
     /// <summary>The source topics of a task can differ in size, so a streams group may seem to read partitions that don't exist.</summary>
     private static Offset? ReadEnd(GroupKind kind, AdminResult<TopicPartition, PartitionOffset> end)
     {
         if (kind == GroupKind.Streams && end.Error?.Code == ErrorCode.UnknownTopicOrPartition) return null;
         return end.IsSuccess ? end.Value.Offset : Offset.Unset;
-    }
-
-    /// <summary>It asks for the topic only while a broker is down, because many users may not, and brokers log each denial.</summary>
-    private static async Task<string?> FindCoordinatorGapAsync(IAdminClient admin)
-    {
-        if (!(await admin.DescribeClusterAsync()).Brokers.Any(static broker => broker.IsFenced)) return null;
-        return GroupCensus.FindCoordinatorGap((await admin.DescribeTopicsAsync([GroupCensus.OffsetsTopic]))[0].Value);
     }
 }

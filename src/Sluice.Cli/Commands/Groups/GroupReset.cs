@@ -88,7 +88,7 @@ internal sealed class GroupReset : FriendlyCommand
         else if (GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
         OffsetMove[] plan = await PlanAsync(run, admin, to, group is null ? [] : await GroupOffsetReader.ReadAsync(admin, name, isShare));
         if (deletesState && isShare) throw CommandFailedException.Usage($"The share group \"{name}\" has no state. Leave out --state.");
-        ApplicationTopics topics = group is null || isShare ? ApplicationTopics.None : await ApplicationTopics.FindAsync(admin, name);
+        ApplicationTopics topics = group is null || isShare ? ApplicationTopics.None : await FindStateAsync(run, admin, name);
         var state = new StateReset(run, admin, name, topics);
         if (deletesState) return await state.StartOverAsync(plan);
         plan = state.KeepState(plan, run.Get(_topics) ?? []);
@@ -108,6 +108,14 @@ internal sealed class GroupReset : FriendlyCommand
 
     private static async Task<string> ExplainAbsenceAsync(IAdminClient admin, string name) =>
         await UndoHints.DescribeDeletedGroupAsync(admin, name) is { } deletion ? $"\n{deletion}" : await admin.SuggestGroupAsync(name);
+
+    /// <summary>A reset that keeps the state must not depend on brokers that have nothing to do with the group.</summary>
+    private async Task<ApplicationTopics> FindStateAsync(CommandRun run, IAdminClient admin, string name)
+    {
+        if (DeletesState(run)) return await ApplicationTopics.FindAsync(admin, name);
+        return await run.TryReadAsync("checks for streams state", ApplicationTopics.FindAsync(run.WithoutWaiting(admin), name))
+            ?? ApplicationTopics.None;
+    }
 
     private bool DeletesState(CommandRun run)
     {

@@ -23,6 +23,11 @@ internal sealed class StateReset(CommandRun run, IAdminClient admin, string name
     /// <summary>Moves the inputs, and deletes the internal topics.</summary>
     public async Task<int> StartOverAsync(OffsetMove[] plan)
     {
+        if (topics.Gap is { } gap)
+        {
+            run.RefuseUnlessDryRun($"Cannot tell the topics of \"{name}\" from those of other applications. {gap}\n"
+                + "Nothing was changed. Try again when 'sluice group list' shows all groups.");
+        }
         OffsetMove[] inputs = Array.FindAll(plan, move => !IsInternal(move));
         run.Print(OffsetMove.List(inputs));
         if (topics.Unclear.Length > 0)
