@@ -60,7 +60,8 @@ internal sealed class Sweep(Func<Sweep, IEnumerable<int>> steps)
             TopicImage? topic = null;
             for (int i = 0; ; i++)
             {
-                if (seen != View) (seen, topic) = (View, View.Image.Topics.Find(listed.Id));
+                // By name, because neighbours share their path through that tree, which is then in the cache.
+                if (seen != View) (seen, topic) = (View, View.Image.Topics.Find(listed.Name));
                 if (topic?.Partition(i) is not { } partition) break;
                 bool needsDecision = isAffected(partition);
                 if (needsDecision) decide(topic, i);

@@ -70,7 +70,9 @@ internal sealed class PartitionIndex(
             bool hasEligible = !partition.EligibleLeaderReplicas.IsEmpty || !partition.LastKnownElr.IsEmpty;
             int beforeMove = replicas.Length - partition.AddingReplicas.Length;
             int afterMove = replicas.Length - partition.RemovingReplicas.Length;
-            if (leader != partition.PreferredReplica) gains[(int)PartitionTrait.NotPreferred] += sign;
+            int preferred = partition.PreferredReplica;
+            bool mayElectPreferred = leader != preferred && (leader == PartitionImage.NoLeader || isr.AsSpan().Contains(preferred));
+            if (mayElectPreferred) gains[(int)PartitionTrait.NotPreferred] += sign;
             if (partition.IsReassigning) gains[(int)PartitionTrait.Reassigning] += sign;
             if (hasEligible) gains[(int)PartitionTrait.HasEligible] += sign;
             if (beforeMove == 2 || afterMove == 2) gains[(int)PartitionTrait.TwoReplicas] += sign;

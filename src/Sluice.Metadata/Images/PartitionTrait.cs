@@ -5,7 +5,7 @@ internal enum PartitionTrait
 {
     Leaderless,
 
-    /// <summary>The first replica does not lead.</summary>
+    /// <summary>The first replica does not lead, although it is in sync or nobody leads.</summary>
     NotPreferred,
     Reassigning,
 

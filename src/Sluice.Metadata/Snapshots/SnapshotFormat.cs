@@ -45,20 +45,19 @@ public static class SnapshotFormat
         long offset = 0;
         yield return Header(content, epoch, nowMs, ref offset);
         var writer = new WireWriter();
-        RecordBatchBuilder? batch = null;
+        using var batch = new RecordBatchBuilder(Settings(offset, epoch, isControl: false));
         foreach (MetadataRecord record in records)
         {
             writer.Reset();
             MetadataRecordCodec.Write(writer, record);
-            if (batch is not null && batch.EstimatedSize + writer.Length + RecordOverheadBytes > batchBytes)
+            if (batch.RecordCount > 0 && batch.EstimatedSize + writer.Length + RecordOverheadBytes > batchBytes)
             {
                 yield return Close(batch, ref offset);
-                batch = null;
+                batch.Reset(Settings(offset, epoch, isControl: false));
             }
-            batch ??= new RecordBatchBuilder(Settings(offset, epoch, isControl: false));
             batch.Append(nowMs, null, writer.Written.ToArray());
         }
-        if (batch is not null) yield return Close(batch, ref offset);
+        if (batch.RecordCount > 0) yield return Close(batch, ref offset);
         yield return Footer(epoch, nowMs, offset);
     }
 
@@ -101,9 +100,7 @@ public static class SnapshotFormat
     private static byte[] Close(RecordBatchBuilder batch, ref long offset)
     {
         offset += batch.RecordCount;
-        byte[] bytes = batch.Build();
-        batch.Dispose();
-        return bytes;
+        return batch.Build();
     }
 
     private static RecordBatchSettings Settings(long offset, int epoch, bool isControl) =>

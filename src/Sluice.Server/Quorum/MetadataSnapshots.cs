@@ -18,6 +18,8 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
 
     public OffsetAndEpoch? Latest => _entries.Count == 0 ? null : _entries[^1].Id;
 
+    public long LatestBytes => _entries.Count == 0 ? 0 : _entries[^1].SizeBytes;
+
     public int Count => _entries.Count;
 
     public long SizeBytes { get; private set; }

@@ -16,6 +16,9 @@ internal sealed class RaftReplies(RaftNode node, Func<RaftCaller, RaftMessage.Re
     /// </summary>
     private const int BulkRecords = 1_000;
 
+    /// <summary>While more are about to be committed, so many are gathered for one reply. They fill about a fetch.</summary>
+    private const int GatheredRecords = 8_000;
+
     private readonly Queue<(RaftCaller Caller, RaftMessage.Reply Reply)> _uncommitted = new();
     private readonly Queue<(RaftCaller Caller, RaftMessage.Reply Reply)> _waiting = new();
     private long _bytesInStep;
@@ -39,9 +42,14 @@ internal sealed class RaftReplies(RaftNode node, Func<RaftCaller, RaftMessage.Re
         return _waiting.Count > 0;
     }
 
-    private bool AwaitsCommit(RaftMessage.Reply reply) =>
-        reply is RaftMessage.FetchReply fetch && fetch.ReadTo - fetch.ReadFrom >= BulkRecords && fetch.ReadFrom >= node.HighWatermark
-        && node.IsActiveLeader && node.Epoch == fetch.Epoch;
+    private bool AwaitsCommit(RaftMessage.Reply reply)
+    {
+        if (reply is not RaftMessage.FetchReply fetch || fetch.ReadTo - fetch.ReadFrom < BulkRecords) return false;
+        if (!node.IsActiveLeader || node.Epoch != fetch.Epoch) return false;
+        long committed = node.HighWatermark - fetch.ReadFrom;
+        bool isMoreComing = node.Log.EndOffset - node.HighWatermark >= BulkRecords;
+        return committed <= 0 || (isMoreComing && committed < GatheredRecords);
+    }
 
     private void Send(RaftCaller caller, RaftMessage.Reply reply)
     {
@@ -55,7 +63,7 @@ internal sealed class RaftReplies(RaftNode node, Func<RaftCaller, RaftMessage.Re
         if (reply is not RaftMessage.FetchReply fetch) return reply;
         bool isValid = node.Role == RaftRoleKind.Leader && node.Epoch == fetch.Epoch && fetch.ReadFrom >= node.Log.StartOffset;
         return isValid
-            ? fetch with { HighWatermark = node.HighWatermark }
+            ? fetch with { HighWatermark = node.HighWatermark, ReadTo = Math.Max(fetch.ReadTo, node.HighWatermark) }
             : new RaftMessage.FetchReply(fetch.Epoch, RaftError.RequestTimedOut, fetch.LeaderId);
     }
 }

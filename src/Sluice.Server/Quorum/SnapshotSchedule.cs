@@ -23,6 +23,9 @@ internal sealed class SnapshotSchedule(
     private const int LargeImageBytes = 4 << 20;
 
     private readonly Queue<(string Path, Instant Due)> _pending = new(); // all have the same delay
+    private readonly bool _isDistanceSet =
+        services.Settings.Properties.All.Any(static setting => setting.Name == "metadata.log.max.record.bytes.between.snapshots");
+
     private ActionTimer? _deletionTimer;
     private Instant _lastSnapshot;
     private Instant _retryAt;
@@ -30,6 +33,9 @@ internal sealed class SnapshotSchedule(
     private bool _hasFailed;
 
     private QuorumSettings Settings => services.Settings.Quorum;
+
+    /// <summary>With a fixed distance, each change would pay for snapshots in proportion to the cluster. So the default grows.</summary>
+    private long BytesBetweenSnapshots => Math.Max(Settings.MaxBytesBetweenSnapshots, _isDistanceSet ? 0 : log.Snapshots.LatestBytes / 2);
 
     public void Begin(Lane lane)
     {
@@ -71,7 +77,7 @@ internal sealed class SnapshotSchedule(
     /// <summary>Writes a snapshot if it is time for one.</summary>
     public void WriteIfDue(Lane lane)
     {
-        bool isLarge = committed.BytesSinceSnapshot >= Settings.MaxBytesBetweenSnapshots;
+        bool isLarge = committed.BytesSinceSnapshot >= BytesBetweenSnapshots;
         bool isOld = Settings.MaxSnapshotIntervalMs > 0 && lane.Now.MsSince(_lastSnapshot) >= Settings.MaxSnapshotIntervalMs;
         if (isLarge || isOld || committed.IsSnapshotInsideBatch) Write(replacesNewest: false, onWritten: null, lane);
     }

@@ -10,6 +10,7 @@ using Xunit;
 namespace Sluice.Tests.Server.Quorum;
 
 /// <summary>Three voters and an observer hold more partitions than fit into a step. The test speaks for two brokers.</summary>
+[Trait("Category", "Slow")]
 public sealed class LongWorkTests
 {
     private const int Partitions = 24_000;
