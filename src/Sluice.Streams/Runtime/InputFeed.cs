@@ -19,6 +19,7 @@ internal sealed class InputFeed
     private (long End, long Poll) _known; // The records before this end were written before this poll began.
     private long _recordBytes; // the average of those that wait
     private bool _isPaused;
+    private bool _hasOrderHeaders; // Records before the first one keep the order of their offsets.
 
     public InputFeed(StreamsContext context, RawConsumer consumer, TaskInput input, TopicPartitionOffset start)
     {
@@ -34,7 +35,8 @@ internal sealed class InputFeed
 
         // Whatever the topology and the options are now, the records that an earlier owner has taken out of turn must not come again.
         SortCursor cursor = SortCursor.Read(start.Metadata);
-        if (cursor.Reach > Committed) Sorter = new RecordSorter(Committed, cursor);
+        _hasOrderHeaders = cursor.Time >= 0;
+        if (_hasOrderHeaders || cursor.Reach > Committed) Sorter = new RecordSorter(Committed, cursor);
         consumer.Seek(start);
         consumer.Resume(Id);
     }
@@ -83,9 +85,10 @@ internal sealed class InputFeed
             long timestamp = (IsInternal ? null : FailureHeaders.FindOriginalTime(record.Headers)) ?? record.Timestamp.UnixMilliseconds;
             Headers headers = record.Headers;
             long order = IsInternal ? OrderHeader.Take(ref headers, timestamp) : timestamp;
+            _hasOrderHeaders |= headers.Count < record.Headers.Count;
             var input = new InputRecord(record.Offset.Value, timestamp, record.Key, record.Value, headers) { Poll = _known.Poll };
             if (Sorter is null) Input.Add(input);
-            else Sorter.Add(input, order);
+            else Sorter.Add(input, _hasOrderHeaders ? order : -1);
             bytes += record.SerializedSize;
         }
         _recordBytes = bytes / (waiting + records.Length);

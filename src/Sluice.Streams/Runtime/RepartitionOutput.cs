@@ -13,6 +13,8 @@ internal sealed class RepartitionOutput
     private readonly LeadBudget? _budget; // null unless the topic is sorted
     private readonly int _partitions;
     private readonly int _ownPartition;
+    private readonly bool[] _hasHeader; // for each partition, in this transaction
+    private int _partitionsWithHeader;
     private (Writer[]? Writers, long Poll, long Time) _slowest;
     private Headers? _onlyOrder; // for all records without headers of their own, until a newer one is written
 
@@ -22,6 +24,7 @@ internal sealed class RepartitionOutput
         _writers = context.Watermarks.Table.Topics[Topic];
         _closings = context.Watermarks.Plan.FindClosings(Topic);
         _partitions = context.PartitionCounts[Topic];
+        _hasHeader = new bool[_partitions];
         Sink = task.Part.Steps.First(step => step.Output == Topic);
         Committed = start.Select(offset => WriterReport.Read(offset.Metadata, Topic)).MaxBy(static report => report.Written);
         (Written, Held) = (Committed.Written, Committed.Held);
@@ -37,7 +40,7 @@ internal sealed class RepartitionOutput
 
     public Step Sink { get; }
 
-    public WriterReport Committed { get; set; }
+    public WriterReport Committed { get; private set; }
 
     public long Written { get; private set; }
 
@@ -48,7 +51,7 @@ internal sealed class RepartitionOutput
     public void Spend(in OutputRecord record, long taskTime)
     {
         if (_budget is null || taskTime <= _slowest.Time) return;
-        int partition = record.Key is { } key ? _context.FindPartition(key.Span[..^record.WindowBytes], _partitions) : 0;
+        int partition = FindPartition(record) ?? 0;
         _budget.Spend(partition, RecordSorter.RecordBytes + (long)(record.Key?.Length ?? 0) + (record.Value?.Length ?? 0), taskTime);
     }
 
@@ -56,7 +59,7 @@ internal sealed class RepartitionOutput
     {
         Writer[] writers = _writers.Writers;
         if (writers != _slowest.Writers || poll != _slowest.Poll)
-            _slowest = (writers, poll, writers.Length == 0 ? -1 : WatermarkRule.FindSlowestOther(writers, _ownPartition, poll));
+            _slowest = (writers, poll, writers.Length == 0 ? -1 : FindSlowestOther(writers, poll));
         bool isSpent = _budget?.IsSpent(_slowest.Time) == true;
         if (time <= _slowest.Time) return false;
         if (_context.Watermarks.AllKnowWatermarks) return isSpent;
@@ -73,8 +76,34 @@ internal sealed class RepartitionOutput
     public Headers Stamp(in OutputRecord record)
     {
         if (record.Timestamp > Written) (Written, _onlyOrder) = (record.Timestamp, null);
-        if (record.Timestamp == Written || _budget is null || !_context.Watermarks.AllKnowWatermarks) return record.Headers;
+        if (_budget is null || !_context.Watermarks.AllKnowWatermarks) return record.Headers;
+        if (!MayBeFirstInPartition(record) && record.Timestamp == Written) return record.Headers;
         if (record.Headers.Count > 0) return OrderHeader.Add(record.Headers, Written);
         return _onlyOrder ??= OrderHeader.Add(Headers.Empty, Written);
+    }
+
+    public void OnCommitted(WriterReport report)
+    {
+        (Committed, _partitionsWithHeader) = (report, 0);
+        Array.Clear(_hasHeader);
+    }
+
+    private bool MayBeFirstInPartition(in OutputRecord record)
+    {
+        if (_partitionsWithHeader == _partitions) return false;
+        if (FindPartition(record) is not { } partition) return true;
+        if (_hasHeader[partition]) return false;
+        _hasHeader[partition] = true;
+        _partitionsWithHeader++;
+        return true;
+    }
+
+    private int? FindPartition(in OutputRecord record) =>
+        record.Key is { } key ? _context.FindPartition(key.Span[..^record.WindowBytes], _partitions) : null;
+
+    private long FindSlowestOther(Writer[] writers, long poll)
+    {
+        Writer[] awaited = Array.FindAll(writers, writer => !_context.Watermarks.Plan.ClosesCycle(writer.Id.Topic));
+        return WatermarkRule.FindSlowestOther(awaited, _ownPartition, poll);
     }
 }

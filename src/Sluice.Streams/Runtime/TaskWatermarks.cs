@@ -121,7 +121,7 @@ internal sealed class TaskWatermarks : IRecordGate
 
     public void OnCommitted()
     {
-        foreach (RepartitionOutput output in _outputs) output.Committed = Report(output);
+        foreach (RepartitionOutput output in _outputs) output.OnCommitted(Report(output));
         (_spentRecords, _committedSettled, HasNews) = (0, _feeds.Sum(FindSettled), false);
         if (_outputs.Length > 0) _context.Watermarks.OnReported();
     }

@@ -6,6 +6,10 @@ namespace Sluice.Streams.Watermarks;
 /// Keeps a writer's records in their order when a repartition topic is sorted. A record that is older than an earlier one gets a last
 /// header with the time of that one (int64, big-endian), and is sorted by it. The reader removes the header.
 /// </summary>
+/// <remarks>
+/// Each transaction's first record for a partition gets it too. Readers sort only from the first header on, because earlier records come
+/// from a release or a topology without watermarks, and would lose their order.
+/// </remarks>
 internal static class OrderHeader
 {
     public const string Name = "__sluice_order";

@@ -26,6 +26,15 @@ public sealed class WatermarkPlanTests
         Assert.Empty(new WatermarkPlan(topology, isEnabled: false).Topics);
     }
 
+    [Fact]
+    public void Only_the_last_repartition_of_a_cycle_closes_it()
+    {
+        var topology = new TopologyDriver(Define).Topology;
+        var plan = new WatermarkPlan(topology, isEnabled: true);
+
+        Assert.Equal(["app-circle-repartition"], topology.RepartitionTopics.Select(topic => topic.Name).Where(plan.ClosesCycle));
+    }
+
     private static void Define(StreamsBuilder streams)
     {
         var minutes = TimeWindows.Tumbling(TimeSpan.FromMinutes(1));
