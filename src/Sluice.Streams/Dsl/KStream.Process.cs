@@ -98,6 +98,7 @@ public partial class KStream<TKey, TValue>
     {
         ArgumentNullException.ThrowIfNull(seed);
         ArgumentNullException.ThrowIfNull(handler);
+        serde = Fold.KeepComparers(serde ?? Flow.Graph.Serdes.Get<TState>(), seed);
         return AddProcess(Plan<TState, TResult>(name, serde), HandleAsync, results: null);
 
         async ValueTask HandleAsync(TValue value, KeyContext<TKey, TState, TResult> context)
@@ -116,6 +117,7 @@ public partial class KStream<TKey, TValue>
         ArgumentNullException.ThrowIfNull(handler);
         if (typeof(TResult).Namespace == typeof(Task).Namespace)
             throw new ArgumentException("Nothing would wait for this handler. Make it async, and let it return a result.", nameof(handler));
+        serde = Fold.KeepComparers(serde ?? Flow.Graph.Serdes.Get<TState>(), seed);
         return Process<TState, TResult>(name, Handle, serde);
 
         void Handle(TValue value, KeyContext<TKey, TState, TResult> context)

@@ -53,7 +53,7 @@ internal static class Fold
     }
 
     /// <summary>Only the first update of a key gets the seed. Later ones get an object from the serde, which must compare alike.</summary>
-    private static ISerde<TSum> KeepComparers<TSum>(ISerde<TSum> serde, Func<TSum> seed)
+    public static ISerde<TSum> KeepComparers<TSum>(ISerde<TSum> serde, Func<TSum> seed)
     {
         try
         {

@@ -38,6 +38,15 @@ public sealed class StoredTypesTests
         })));
 
     [Fact]
+    public async Task The_state_of_a_handler_keeps_the_comparer_of_its_seed()
+    {
+        Assert.Equal("[9,7,5,1]", await StoreAsync(all => all.Process("s", Seed, (n, set) => set.Value!.Add(n))));
+        Assert.Equal("[9,7,5,1]", await StoreAsync(all => all.Process("s", Seed, (n, set) => Task.FromResult(set.Value!.Add(n)))));
+
+        static SortedSet<long> Seed() => new(Descending);
+    }
+
+    [Fact]
     public void What_would_be_lost_is_found_without_a_record()
     {
         Assert.Matches("loses its comparer", FindProblem(() => new List<SortedSet<long>> { new(Descending) }));
