@@ -102,6 +102,21 @@ public sealed class StartChecksTests : ShopFixture
     }
 
     [Fact]
+    public async Task A_new_foreign_key_join_is_refused_if_its_left_table_has_rows_but_finds_the_old_rows_of_its_right_table()
+    {
+        await Kafka.Admin.CreateTopicAsync("cities", 1, cancellationToken: Token);
+        await SendAsync([new("in", A, "Oslo"), new("cities", "Oslo", "Norway")]);
+        await RunAsync(streams => streams.Table<string, string>("cities"));
+        await RunAsync(JoinAs("located"));
+
+        Assert.Equal("Norway", await ReadOutputAsync<string>());
+        Assert.Matches("SLU5321 The step again.*shop-in-changelog", await FailAsync(JoinAs("again")));
+
+        static Action<StreamsBuilder> JoinAs(string name) => streams => streams.Table<string, string>("in")
+            .Join(name, streams.Table<string, string>("cities"), city => city).Select(pair => pair.Right).To("out");
+    }
+
+    [Fact]
     public async Task A_type_that_cannot_be_stored_fails_the_start_unless_its_step_has_run_before()
     {
         Assert.Matches($"SLU5320.*{Changelog}.*can't be created", await FailAsync(Keep<IComparable>));
