@@ -10,6 +10,13 @@ internal static class RoutineTime
     public static ITimer? CreateStop(this TimeProvider time) =>
         time is ISkippingClock ? time.CreateTimer(static _ => { }, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan) : null;
 
+    /// <summary>Keeps a test's clock from leaping until the result is disposed. Returns null outside of tests.</summary>
+    public static ITimer? PreventLeaps(this TimeProvider time)
+    {
+        TimeSpan tick = TimeSpan.FromMilliseconds(100);
+        return time is ISkippingClock ? time.CreateTimer(static _ => { }, null, tick, tick) : null;
+    }
+
     /// <param name="leftMs">Null if no work is planned. Work that is overdue stops the clock again with each call.</param>
     public static void StopIn(this ITimer stop, double? leftMs) => stop.Change(
         leftMs is { } ms ? TimeSpan.FromMilliseconds(Math.Clamp(ms, 0, int.MaxValue)) : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

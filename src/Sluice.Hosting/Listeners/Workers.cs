@@ -84,11 +84,14 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
             }
             if (now >= _lastRead + MaxSweepTime) _dispatcher.SplitSweep();
             _dispatcher.OnTime(now);
-            _testStop?.StopIn((_dispatcher.NextDue - now)?.TotalMilliseconds);
+            _testStop?.StopIn(IsAtWork() ? 0 : (_dispatcher.NextDue - now)?.TotalMilliseconds);
             SetTimer(_nextTick);
             OnChanged();
         }
     }
+
+    /// <summary>True while records wait for something else than a time: their handler, a worker, or what follows a failure.</summary>
+    private bool IsAtWork() => _dispatcher is { Running: > 0 } or { CanTake: true } or { InFlight: > 0, NextDue: null };
 
     private void SetTimer(TimeSpan due)
     {

@@ -48,6 +48,42 @@ public sealed class LongAdvanceTests : ShopFixture
     }
 
     [Fact]
+    public async Task The_clock_does_not_leap_while_a_handler_of_a_timer_or_of_a_listener_is_at_work()
+    {
+        ConcurrentQueue<int> minutes = [];
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.UseTestCluster(Cluster).AddSluice();
+        using IHost host = builder.Build();
+        host.MapTopic("out", (string _) => WorkAsync()).WithGroup("mailer");
+        await host.StartAsync(Token);
+        Instance shop = await StartAsync(
+            streams => streams.From<string, string>("in")
+                .Process<int, string>("reminders", (_, key) => key.ClockTimer = key.Now.AddHours(1))
+                .OnTimer(async key =>
+                {
+                    await WorkAsync();
+                    key.Emit("due");
+                })
+                .To("out"),
+            configure: options => options.Consumer.HeartbeatIntervalMs = null);
+        await SendAsync(A, "remind me");
+        await shop.IdleAsync();
+
+        await Cluster.AdvanceAsync(TimeSpan.FromDays(1), Token);
+
+        Assert.Equal([0, 0], minutes);
+        await host.StopAsync(Token);
+
+        // Like a call of a database, this wait has no timer at which the clock would stop.
+        async Task WorkAsync()
+        {
+            long start = Cluster.Time.GetTimestamp();
+            await Task.Delay(TimeSpan.FromSeconds(12), ((ISkippingClock)Cluster.Time).Routine!, CancellationToken.None);
+            minutes.Enqueue((int)Cluster.Time.GetElapsedTime(start).TotalMinutes);
+        }
+    }
+
+    [Fact]
     public async Task State_expires_in_an_idle_week_beside_a_table_and_a_listener_that_retries_after_a_day()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("in", 2), Token);
