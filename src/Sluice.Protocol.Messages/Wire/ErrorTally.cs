@@ -24,6 +24,14 @@ public struct ErrorTally
         else (_others ??= []).Add(errorCode);
     }
 
+    /// <summary>Adds a code so many times.</summary>
+    public void Add(short errorCode, int count)
+    {
+        if (FirstCount == 0) _first = errorCode;
+        if (errorCode == _first) FirstCount += count;
+        else (_others ??= []).AddRange(Enumerable.Repeat(errorCode, count));
+    }
+
     /// <summary>Removes all codes.</summary>
     public void Clear()
     {

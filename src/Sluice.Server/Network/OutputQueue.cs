@@ -89,6 +89,8 @@ internal sealed class OutputQueue(BufferPool pool)
             IoResult result;
             if (pages > 0) result = connection.SendFile(part.Region.File, part.Position, (int)Math.Min(pages, WholePages(left)));
             else if (IsSentWithoutCopy(part)) result = connection.Send(part.Buffer!.Span[part.Start..part.End], more: _count > 1);
+            else if (part.Region.File is SharedBytes shared && part.Ready >= WholeCopyBytes)
+                result = connection.Send(shared.Content.Span.Slice((int)part.Position, (int)Math.Min(part.Ready, left)), more: false);
             else result = SendGathered(connection);
             if (result.Status != IoStatus.Done) return result.Status;
             left -= result.Bytes;

@@ -174,6 +174,8 @@ internal sealed class RequestContext : ILaneWork
     /// <summary>Counts an error code of a response that the handler writes itself.</summary>
     public void CountError(ErrorCode error) => _errors.Add((short)error);
 
+    public void CountErrors(ErrorCode error, int count) => _errors.Add((short)error, count);
+
     /// <summary>Completes the request with a response from <see cref="BeginResponse()"/>, and takes it over.</summary>
     public void Respond(ResponseFrame frame)
     {

@@ -11,7 +11,7 @@ using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Admin.Topics;
 
-/// <summary>Responds to a Metadata request for all topics of a large cluster, on the pool and from a shared listing.</summary>
+/// <summary>Responds to a Metadata request for all topics of a large cluster, on the describer lane and from a shared listing.</summary>
 /// <param name="context">The request.</param>
 /// <param name="image">The response is at least as new as this.</param>
 /// <param name="access">Which topics the client may see.</param>
@@ -30,39 +30,62 @@ internal sealed class AllTopicsResponse(
 
     private void TakeTurn(Lane lane)
     {
-        if (!listings.MakeRoom())
+        if (!listings.MakeRoom(_format, image))
         {
             context.Close(CloseReason.OutOfMemory, "Other clients have not received their lists of all topics yet.");
             return;
         }
 
-        using TopicListing? all = listings.TakeTurn(_format, image, lane);
-        if (all is null)
-        {
-            pool.RunFromMemory(this);
-            return;
-        }
-
-        using TopicListing visible = access.IsChecked || IncludesOperations ? all.Adapt(AdaptToClient) : all.Share();
-        CountErrors(visible);
-        Respond(describeCluster(visible.Cluster), visible);
+        // The brokers are those of the listing, or a leader could lack its address.
+        if (listings.TakeTurn(_format, image, lane) is { } listing) Respond(describeCluster(listing.Image.Cluster), listing);
+        else pool.RunFromMemory(this);
     }
 
-    private EncodedTopic? AdaptToClient(EncodedTopic topic)
+    /// <summary>Neighbours that the client may see become one region of the listing.</summary>
+    private void WriteTopics(ResponseFrame frame, TopicListing listing)
     {
-        if (!access.Quietly.AllowsTopic(topic.Name)) return null;
-        return IncludesOperations ? topic.WithOperations(access.OperationsOn(AclResourceType.Topic, topic.Name), _format) : topic;
-    }
-
-    private void CountErrors(TopicListing listing)
-    {
+        ListedTopic[] topics = listing.Topics;
+        bool[]? isVisible = access.IsChecked ? Array.ConvertAll(topics, topic => access.Quietly.AllowsTopic(topic.Image.Name)) : null;
+        frame.Writer.WriteArrayLength(isVisible?.Count(static one => one) ?? topics.Length, _format.IsFlexible);
+        int regionStart = 0;
+        int position = 0;
         context.CountError(ErrorCode.None);
-        foreach (EncodedTopic topic in listing.Topics)
+        for (int i = 0; i < topics.Length; i++)
         {
-            ErrorTally errors = topic.Errors;
-            for (int i = 0; i < errors.FirstCount; i++) context.CountError((ErrorCode)errors.First);
-            for (int i = 0; i < errors.Others.Count; i++) context.CountError((ErrorCode)errors.Others[i]);
+            ref readonly ListedTopic topic = ref topics[i];
+            int end = position + topic.Bytes.Length;
+            if (isVisible?[i] == false)
+            {
+                AddRegion(frame, listing, regionStart, position);
+                regionStart = end;
+            }
+            else
+            {
+                CountErrors(in topic);
+                if (IncludesOperations)
+                {
+                    // They are the last field before the empty tags.
+                    int field = end - (_format.IsFlexible ? 1 : 0) - sizeof(int);
+                    AddRegion(frame, listing, regionStart, field);
+                    frame.Writer.WriteInt32(access.OperationsOn(AclResourceType.Topic, topic.Image.Name));
+                    regionStart = field + sizeof(int);
+                }
+            }
+            position = end;
         }
+        AddRegion(frame, listing, regionStart, position);
+    }
+
+    private static void AddRegion(ResponseFrame frame, TopicListing listing, int start, int end)
+    {
+        if (end > start) frame.AddRegion(new FileRegion(listing.Bytes.Share(), start, end - start, CachedBytes: end - start));
+    }
+
+    private void CountErrors(in ListedTopic topic)
+    {
+        context.CountErrors(ErrorCode.None, topic.Successes);
+        if (!topic.HasErrors) return;
+        foreach (short error in topic.Errors) context.CountError((ErrorCode)error);
     }
 
     /// <summary>Writes what <see cref="MetadataResponse.Write"/> would. A test compares both in all versions.</summary>
@@ -77,8 +100,7 @@ internal sealed class AllTopicsResponse(
         foreach (MetadataResponseBroker broker in response.Brokers) broker.Write(writer, version);
         if (version >= 2) writer.WriteNullableString(response.ClusterId, isFlexible);
         if (version >= 1) writer.WriteInt32(response.ControllerId);
-        writer.WriteArrayLength(listing.Topics.Length, isFlexible);
-        if (listing.Length > 0) frame.AddRegion(new FileRegion(listing.Share(), 0, listing.Length, CachedBytes: listing.Length));
+        WriteTopics(frame, listing);
         if (version is >= 8 and <= 10) writer.WriteInt32(response.ClusterAuthorizedOperations);
         if (version >= 13) writer.WriteInt16(response.ErrorCode);
         if (isFlexible) writer.WriteUnsignedVarint(0);

@@ -54,6 +54,14 @@ public sealed class LargeMetadataTests
     }
 
     [Fact]
+    public void A_listing_that_is_sent_without_a_copy_arrives_whole()
+    {
+        _admin.CreateTopic("d", 4_000);
+
+        Assert.Equal(["a:300", "b:1", "c:300", "d:4000"], ListTopics(_admin));
+    }
+
+    [Fact]
     public void Each_client_sees_only_the_topics_that_it_may_describe_now()
     {
         SteppedClient alice = _node.Connect().LogIn("alice");
@@ -63,8 +71,11 @@ public sealed class LargeMetadataTests
         _admin.CreateAcls(SteppedAcls.Of("alice", AclOperation.Describe, "c"));
         Assert.Equal(["c:300"], ListTopics(alice));
 
+        _admin.CreateAcls(SteppedAcls.Of("alice", AclOperation.Describe, "a"));
+        Assert.Equal(["a:300", "c:300"], ListTopics(alice));
+
         _admin.DeleteAcls("c");
-        Assert.Empty(ListTopics(alice));
+        Assert.Equal(["a:300"], ListTopics(alice));
     }
 
     [Theory]
