@@ -11,7 +11,7 @@ namespace Sluice.Base.Lanes;
 /// </summary>
 internal sealed class ThreadLane : MailboxLane
 {
-    private const long MeasureEveryNs = 1_000_000;
+    private const long MeasureEveryNs = 4_000_000;
 
     private readonly TimeProvider _time;
     private readonly Thread _thread;
@@ -91,8 +91,7 @@ internal sealed class ThreadLane : MailboxLane
     }
 
     /// <summary>
-    /// The CPU clock costs a system call, so it is read at most once a millisecond. Short steps of that millisecond count as part of the
-    /// last one.
+    /// The CPU clock costs a system call, so it is read at most every 4 ms. Short steps of that time count as part of the last one.
     /// </summary>
     private void MeasureStep(Instant now)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using Sluice.Base;
 using Sluice.Metadata.Configs;
@@ -22,9 +21,10 @@ internal static class TopicCreation
         List<MetadataRecord> records = [];
         if (TotalPartitions(request, view.Layers.Long("num.partitions")) > ControllerView.MaxRecordsPerOperation)
             return RefuseAll(request, "Excessively large number of partitions per request.");
+        var described = new CreatedConfigs(view.Layers);
         Dictionary<string, int> names = Duplicates.Count(request.Topics.Select(topic => topic.Name));
         foreach (CreateTopicsRequestTopic topic in request.Topics)
-            if (names[topic.Name] == 1) response.Topics.Add(Create(view, topic, random, quota, records));
+            if (names[topic.Name] == 1) response.Topics.Add(Create(view, topic, random, quota, described, records));
         if (records.Count > ControllerView.MaxRecordsPerOperation)
             return RefuseAll(request, "Unable to perform excessively large batch operation.");
         foreach (string name in request.Topics.Select(topic => topic.Name).Distinct(StringComparer.Ordinal))
@@ -33,7 +33,8 @@ internal static class TopicCreation
     }
 
     private static CreateTopicsResponseTopic Create(
-        ControllerView view, CreateTopicsRequestTopic topic, IRandomSource random, Func<int, bool>? quota, List<MetadataRecord> into)
+        ControllerView view, CreateTopicsRequestTopic topic, IRandomSource random, Func<int, bool>? quota, CreatedConfigs described,
+        List<MetadataRecord> into)
     {
         ApiError error = TopicNames.CheckNew(topic.Name, view.Image.Topics);
         if (error.IsFailure) return Refusal(topic.Name, error);
@@ -47,37 +48,26 @@ internal static class TopicCreation
             ? Assigned(view, topic, out List<PartitionImage> partitions)
             : Placed(view, topic, random, out partitions);
         if (!error.IsFailure && quota?.Invoke(partitions.Count) == false) error = new(ErrorCode.ThrottlingQuotaExceeded);
-        return error.IsFailure ? Refusal(topic.Name, error) : Accept(view, topic, configs, partitions, random, into);
+        return error.IsFailure ? Refusal(topic.Name, error) : Accept(view, topic, configs, partitions, random, described, into);
     }
 
     private static CreateTopicsResponseTopic Accept(
         ControllerView view, CreateTopicsRequestTopic topic, Dictionary<string, string> configs, List<PartitionImage> partitions,
-        IRandomSource random, List<MetadataRecord> into)
+        IRandomSource random, CreatedConfigs described, List<MetadataRecord> into)
     {
         Uuid id = RandomIds.Next(random);
         into.Add(MetadataRecord.V0(new TopicRecord { Name = topic.Name, TopicId = id }));
         ConfigRecords.Add(view, ConfigResource.Topic(topic.Name), configs.Select(c => KeyValuePair.Create(c.Key, (string?)c.Value)), into);
         for (int i = 0; i < partitions.Count; i++) into.Add(PartitionRecords.Write(id, i, partitions[i], view.Image.Features));
-        var response = new CreateTopicsResponseTopic
+        return new CreateTopicsResponseTopic
         {
             Name = topic.Name,
             TopicId = id,
             ErrorMessage = null,
             NumPartitions = partitions.Count,
             ReplicationFactor = (short)partitions[0].Replicas.Length,
-            Configs = [],
+            Configs = described.Describe(configs),
         };
-        ImmutableSortedDictionary<string, string> overrides = configs.ToImmutableSortedDictionary(StringComparer.Ordinal);
-        foreach (ConfigEntry entry in ConfigDescriber.Topic(overrides, view.Layers, names: null))
-            response.Configs.Add(new()
-            {
-                Name = entry.Name,
-                Value = configs.GetValueOrDefault(entry.Name, entry.Value!),
-                ReadOnly = entry.IsReadOnly,
-                ConfigSource = (sbyte)entry.Source,
-                IsSensitive = entry.IsSensitive,
-            });
-        return response;
     }
 
     private static ApiError Assigned(ControllerView view, CreateTopicsRequestTopic topic, out List<PartitionImage> partitions)

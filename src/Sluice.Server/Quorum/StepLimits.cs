@@ -9,6 +9,9 @@ internal static class StepLimits
     /// <summary>The partitions that one turn of a sweep decides, and the records after which further requests wait.</summary>
     public const int Partitions = 2_000;
 
+    /// <summary>A decision with records costs at least as much as so many partitions: it builds an image and writes a batch.</summary>
+    public const int PartitionsPerBatch = 40;
+
     /// <summary>The controller waits while so many records are not committed, so that it can't outrun the other voters.</summary>
     public const int UncommittedRecords = 2 * Partitions;
 

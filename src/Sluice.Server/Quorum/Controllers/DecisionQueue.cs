@@ -70,7 +70,9 @@ internal sealed class DecisionQueue(
         long offsetBefore = raft.Node.Log.EndOffset;
         driver.Tasks.ExtendSessionsAfterPause(lane);
         Decide(active, work, lane);
-        _spent += 1 + Math.Max(raft.Node.Log.EndOffset - offsetBefore, active.Controller.Sweeps.PartitionsAtOnce - partitionsBefore);
+        long records = raft.Node.Log.EndOffset - offsetBefore;
+        _spent += records > 0 ? StepLimits.PartitionsPerBatch : 1;
+        _spent += Math.Max(records, active.Controller.Sweeps.PartitionsAtOnce - partitionsBefore);
         driver.Counters.OnDecided(submitted, begun);
     }
 
