@@ -4,17 +4,22 @@ using System.Text.Json.Serialization.Metadata;
 namespace Sluice.Serialization;
 
 /// <summary>Finds the parts of a type that JSON can't write or read, and the serdes that can.</summary>
+/// <remarks>
+/// Only a part that values are sure to have is required: the root, its items, a struct, a side of a join, and a member that the seed or
+/// an initializer fills. Annotations don't count, because a member can be null despite them.
+/// </remarks>
 internal sealed class JsonStateParts
 {
+    private readonly Type _root;
     private readonly JsonContracts _contracts;
     private readonly Func<Type, SerdeEntry?> _findSerde;
     private readonly HashSet<(Type Type, bool IsRequired)> _seen = [];
     private readonly Dictionary<Type, JsonDetour> _embedded = [];
 
-    public JsonStateParts(Type root, JsonContracts contracts, Func<Type, SerdeEntry?> findSerde)
+    public JsonStateParts(Type root, object? seed, JsonContracts contracts, Func<Type, SerdeEntry?> findSerde)
     {
-        (_contracts, _findSerde) = (contracts, findSerde);
-        Visit(root, isRequired: true);
+        (_root, _contracts, _findSerde) = (root, contracts, findSerde);
+        Visit(root, isRequired: true, seed);
     }
 
     public bool HasEmbedded => _embedded.Count > 0;
@@ -25,7 +30,7 @@ internal sealed class JsonStateParts
     /// <summary>Why values can't be stored, or null.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>The same for a member that does no harm while it is null.</summary>
+    /// <summary>The same for a member that does no harm while it is null or empty.</summary>
     public string? Doubt { get; private set; }
 
     /// <summary>Why values can't be written as plain JSON, or null.</summary>
@@ -41,7 +46,7 @@ internal sealed class JsonStateParts
         return new JsonContracts(options, withFields: true);
     }
 
-    private void Visit(Type type, bool isRequired)
+    private void Visit(Type type, bool isRequired, object? sample = null)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (!_seen.Add((type, isRequired)) || _contracts.Peek(type) is not { Kind: not JsonTypeInfoKind.None } given) return;
@@ -49,7 +54,7 @@ internal sealed class JsonStateParts
         string? unwritable = UnfitTypes.FindLoss(contract);
         if ((unwritable ?? FindUnreadable(given)) is not { } problem)
         {
-            VisitParts(contract, isRequired);
+            VisitParts(contract, isRequired, sample);
             return;
         }
         if (_findSerde(type) is { } serde)
@@ -68,19 +73,27 @@ internal sealed class JsonStateParts
         if (isRequired && unwritable is not null) PlainProblem ??= $"{type} {problem}";
     }
 
-    private void VisitParts(JsonTypeInfo contract, bool isRequired)
+    private void VisitParts(JsonTypeInfo contract, bool isRequired, object? sample)
     {
         Plain.Add(contract);
-        if (contract.ElementType is { } item) Visit(item, isRequired);
+        if (contract.ElementType is { } item) Visit(item, isRequired && contract.Type == _root);
         foreach (JsonDerivedType derived in contract.PolymorphismOptions?.DerivedTypes ?? []) Visit(derived.DerivedType, isRequired: false);
+        if (isRequired && contract is { Kind: JsonTypeInfoKind.Object, CreateObject: { } create }) sample ??= GetOrNull(create);
+        bool isJoined = contract.Type is { Namespace: "Sluice.Streams", Name: "Joined`2" };
         foreach (JsonPropertyInfo member in contract.Properties.Where(static one => one is { Get: not null, CustomConverter: null }))
         {
             bool isAssigned = member.Set is not null || member.AssociatedParameter is not null;
-
-            // The sides of a pair look as if they could be null, because type arguments lose their annotations.
-            bool isPresent = !member.IsGetNullable || contract.Type.GenericTypeArguments.Contains(member.PropertyType);
-            Visit(member.PropertyType, isRequired && isAssigned && isPresent);
+            bool isStruct = member.PropertyType.IsValueType && Nullable.GetUnderlyingType(member.PropertyType) is null;
+            object? value = isAssigned && sample is not null ? GetOrNull(() => member.Get!(sample)) : null;
+            Visit(member.PropertyType, isRequired && isAssigned && (isStruct || isJoined || value is not null), value);
         }
+    }
+
+    /// <summary>The application's constructors and getters may fail for an object without data.</summary>
+    private static object? GetOrNull(Func<object?> get)
+    {
+        object? value = null;
+        return JsonUnsetMember.Succeeds(() => (value = get()) is not null) ? value : null;
     }
 
     private string? FindUnreadable(JsonTypeInfo given)

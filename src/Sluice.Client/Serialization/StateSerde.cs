@@ -25,7 +25,7 @@ public sealed class StateSerde<T> : ISerde<T>
     internal StateSerde(JsonSerde<T> plain, Func<Type, SerdeEntry?> findSerde, Action<string> warn, T? seed)
     {
         (_plain, _findSerde, _warn, _seed) = (plain, findSerde, warn, seed);
-        _parts = new(() => new JsonStateParts(typeof(T), plain.Contracts!, findSerde));
+        _parts = new(() => new JsonStateParts(typeof(T), seed, plain.Contracts!, findSerde));
         _format = new(CreateFormat);
     }
 

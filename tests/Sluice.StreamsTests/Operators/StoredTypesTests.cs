@@ -59,6 +59,17 @@ public sealed class StoredTypesTests
     }
 
     [Fact]
+    public async Task A_member_that_may_stay_null_or_empty_is_not_refused()
+    {
+        Assert.Equal("""{"sum":22,"extra":null,"more":[]}""", await FoldAsync(() => new Total(), (total, number) => total.Sum += number));
+        Assert.NotNull(await StoreAsync(all => all.Process<Total>("s", (number, total) => { (total.Value ??= new()).Sum += number; })));
+        Assert.Null(FindProblem(() => new Box<IComparable>(null)));
+        Assert.Null(FindProblem(() => (1, (IComparable?)null)));
+        Assert.Matches("IComparable can't be created", FindProblem(() => new Box<Total>(new() { Extra = 1 })));
+        Assert.Matches("Use a SortedSet", FindProblem(() => new List<Waiting> { new() }));
+    }
+
+    [Fact]
     public async Task A_pair_is_repartitioned_with_the_serde_of_its_side_but_is_refused_for_an_output()
     {
         var driver = new TopologyDriver(streams => Pairs(streams).GroupBy("by-right", pair => pair.Right)
@@ -112,6 +123,22 @@ public sealed class StoredTypesTests
     private sealed record Bonus(long Points, long Extra) : Score(Points);
 
     private sealed record Optional(IComparable? Extra);
+
+    private sealed record Box<T>(T? Content);
+
+    private sealed class Total
+    {
+        public long Sum { get; set; }
+
+        public IComparable Extra { get; set; } = null!;
+
+        public List<IComparable> More { get; set; } = [];
+    }
+
+    private sealed record Waiting
+    {
+        public PriorityQueue<long, long> Queue { get; set; } = new();
+    }
 
     private sealed class Board
     {
