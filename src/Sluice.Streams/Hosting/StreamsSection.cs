@@ -89,6 +89,8 @@ internal static class StreamsSection
         if (!IsUsable(options.PaceTimeout) && options.PaceTimeout != Timeout.InfiniteTimeSpan)
             yield return "PaceTimeout must be between 0 ms and 49 days, or Infinite.";
         if (options.IdleClockDelay is { } delay && !IsUsable(delay)) yield return "IdleClockDelay must be between 0 ms and 49 days.";
+        if (options.IdleClockDelay is not null && options.PaceTimeout == TimeSpan.Zero)
+            yield return "IdleClockDelay needs watermarks to see lag, but a PaceTimeout of 0 turns them off. Remove one of the two.";
         if (options.Concurrency < 1) yield return $"Concurrency is {options.Concurrency}, but must be at least 1.";
         if (options.Parallelism < 1) yield return $"Parallelism is {options.Parallelism}, but must be at least 1.";
         if (options.Standbys < 0) yield return $"Standbys is {options.Standbys}, but must be at least 0.";

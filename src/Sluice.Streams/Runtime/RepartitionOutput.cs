@@ -27,7 +27,7 @@ internal sealed class RepartitionOutput
         _hasHeader = new bool[_partitions];
         Sink = task.Part.Steps.First(step => step.Output == Topic);
         Committed = start.Select(offset => WriterReport.Read(offset.Metadata, Topic)).MaxBy(static report => report.Written);
-        (Written, Held) = (Committed.Written, Committed.Held);
+        (Written, Held, Delayed) = (Committed.Written, Committed.Held, Committed.Delayed);
         if (!context.Watermarks.Plan.IsSorted(Topic)) return;
 
         // An earlier owner may have used up the share.
@@ -46,6 +46,9 @@ internal sealed class RepartitionOutput
 
     /// <summary>It is read from the stores after each time slice, so that a commit needs none.</summary>
     public long Held { get; set; }
+
+    /// <inheritdoc cref="Held"/>
+    public long Delayed { get; set; }
 
     /// <summary>Counts a record against the task's share. The producer may put all records without a key into one partition.</summary>
     public void Spend(in OutputRecord record, long taskTime)

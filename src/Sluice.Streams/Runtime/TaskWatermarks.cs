@@ -82,6 +82,7 @@ internal sealed class TaskWatermarks : IRecordGate
         foreach (RepartitionOutput output in _outputs)
         {
             output.Held = _core.Time.FindOldestHeld(output.Sink);
+            output.Delayed = _core.Time.FindOldestHeld(output.Sink, onlyDelayed: true);
             HasNews |= IsNews(output);
         }
     }
@@ -138,7 +139,8 @@ internal sealed class TaskWatermarks : IRecordGate
     private bool IsNews(RepartitionOutput output)
     {
         (WriterReport now, WriterReport last) = (Report(output), output.Committed);
-        if (now.Held != last.Held || (now.Held != WriterReport.Nothing && _feeds.Sum(FindSettled) != _committedSettled)) return true;
+        if (now.Held != last.Held || now.Delayed != last.Delayed) return true;
+        if (now.Held != WriterReport.Nothing && _feeds.Sum(FindSettled) != _committedSettled) return true;
 
         // Readers apply the clock to idle writers themselves, so an idle application commits nothing.
         bool followsClock = _context.Options.IdleClockDelay is not null && !IsHeldBack && !_context.Watermarks.HasHolders;
@@ -150,7 +152,7 @@ internal sealed class TaskWatermarks : IRecordGate
         long watermark = long.MaxValue;
         foreach (InputFeed feed in _feeds) watermark = Math.Min(watermark, feed.Input.Watermark);
         long time = Math.Max(_core.StreamTime, watermark);
-        return new WriterReport(time, _core.Time.FindProgress(output.Sink), output.Written, output.Held);
+        return new WriterReport(time, _core.Time.FindProgress(output.Sink), output.Written, output.Held, Delayed: output.Delayed);
     }
 
     private void Spend()

@@ -5,9 +5,9 @@ namespace Sluice.Streams.Tasks;
 /// <summary>Carries the watermarks of a task's inputs through its steps, so that time also passes where no record arrives.</summary>
 internal sealed class TaskTime(TaskContext task)
 {
-    private readonly List<(Step Step, Func<long> FindOldest)> _holders = [];
+    private readonly List<HoldingStep> _holders = [];
     private readonly List<(Step Step, Action<long> Advance)> _followers = [];
-    private readonly Dictionary<Step, (TaskInput[] Inputs, Func<long>[] Holders)> _before = [];
+    private readonly Dictionary<Step, (TaskInput[] Inputs, HoldingStep[] Holders)> _before = [];
     private TaskInput[] _inputs = [];
     private Step? _connecting;
 
@@ -45,7 +45,8 @@ internal sealed class TaskTime(TaskContext task)
 
     /// <summary>Says that the step that is being connected sends results later. The watermark after it stays at the oldest.</summary>
     /// <param name="findOldest">Returns a time that none of these results is before, or <see cref="long.MaxValue"/> for none.</param>
-    public void Hold(Func<long> findOldest) => _holders.Add((_connecting!, findOldest));
+    /// <param name="isDelay">True if they are sent whether or not event time moves on.</param>
+    public void Hold(Func<long> findOldest, bool isDelay = false) => _holders.Add(new(_connecting!, findOldest, isDelay));
 
     /// <summary>Tells the step that is being connected its watermark, between units. A watermark can be lower than the last.</summary>
     public void Follow(Action<long> advance) => _followers.Add((_connecting!, advance));
@@ -81,10 +82,13 @@ internal sealed class TaskTime(TaskContext task)
     }
 
     /// <summary>Returns the time of the oldest result that is held on the way to a step, or <see cref="long.MaxValue"/>.</summary>
-    public long FindOldestHeld(Step step)
+    public long FindOldestHeld(Step step, bool onlyDelayed = false)
     {
         long oldest = long.MaxValue;
-        foreach (Func<long> findOldest in FindBefore(step).Holders) oldest = Math.Min(oldest, findOldest());
+        foreach (HoldingStep holder in FindBefore(step).Holders)
+        {
+            if (holder.IsDelay || !onlyDelayed) oldest = Math.Min(oldest, holder.FindOldest());
+        }
         return oldest;
     }
 
@@ -95,17 +99,17 @@ internal sealed class TaskTime(TaskContext task)
         return lowest;
     }
 
-    private (TaskInput[] Inputs, Func<long>[] Holders) FindBefore(Step step) =>
+    private (TaskInput[] Inputs, HoldingStep[] Holders) FindBefore(Step step) =>
         _before.TryGetValue(step, out var known) ? known : _before[step] = CollectBefore(step);
 
-    private (TaskInput[] Inputs, Func<long>[] Holders) CollectBefore(Step last)
+    private (TaskInput[] Inputs, HoldingStep[] Holders) CollectBefore(Step last)
     {
         HashSet<Step> before = [];
         Visit(last);
         HashSet<string> topics = [.. before.Where(static step => step.Parents.Length == 0).SelectMany(static step => step.Sources)];
         return (
             Array.FindAll(_inputs, input => topics.Contains(input.Topic)),
-            [.. from holder in _holders where before.Contains(holder.Step) select holder.FindOldest]);
+            [.. from holder in _holders where before.Contains(holder.Step) select holder]);
 
         void Visit(Step step)
         {
@@ -115,4 +119,6 @@ internal sealed class TaskTime(TaskContext task)
             }
         }
     }
+
+    private sealed record HoldingStep(Step Step, Func<long> FindOldest, bool IsDelay);
 }

@@ -53,7 +53,10 @@ internal sealed class TopicWriters(string topic)
         }
         Writers = [.. _tracked.Values.Select(writer => new Writer(writer.Id, writer.Report, writer.Done[topic], writer.IsGivenUp))];
         Watermark = WatermarkRule.Combine(Writers);
-        Done = _tracked.Values.MinBy(static writer => writer.Done.Poll)!.Done;
+
+        // Delayed results have yet to pass the later repartitions too, whose writers look idle meanwhile.
+        long delayed = Writers.Min(static writer => writer.IsGivenUp ? WriterReport.Nothing : writer.Report.Delayed);
+        Done = _tracked.Values.MinBy(static writer => writer.Done.Poll)!.Done.LimitTo(delayed);
 
         // Faster writers can stand still too, because they wait for this one.
         Tracked? slowest = _tracked.Values.Where(static writer => writer.IsBehind).MinBy(static writer => writer.Report.Time);

@@ -47,9 +47,10 @@ internal static class WatermarkRule
         if (writer.IsGivenUp) return done;
 
         // The results that an idle writer holds may never come. They keep their windows open, but don't stop the records of others.
+        // Delayed ones do come, and would be late after newer records.
         return done with
         {
-            Release = Math.Max(Math.Min(report.Time, report.Held), done.Release),
+            Release = Math.Max(Math.Min(report.Time, report.Held), Math.Min(done.Release, report.Delayed)),
             Close = Math.Min(Math.Max(report.Progress, done.Close), report.Held),
         };
     }

@@ -11,7 +11,9 @@ namespace Sluice.Streams.Watermarks;
 /// <param name="Written">The highest time that it has written to the topic.</param>
 /// <param name="Held">The oldest result that its windows, joins and timers will still write.</param>
 /// <param name="Settled">It has written all that this watermark of its input has made due.</param>
-internal readonly record struct WriterReport(long Time, long Progress, long Written, long Held = WriterReport.Nothing, long Settled = -1)
+/// <param name="Delayed">The oldest merged update among the held results. It needs no further record, so readers can wait for it.</param>
+internal readonly record struct WriterReport(
+    long Time, long Progress, long Written, long Held = WriterReport.Nothing, long Settled = -1, long Delayed = WriterReport.Nothing)
 {
     /// <summary>The value of <see cref="Held"/> without such results.</summary>
     public const long Nothing = long.MaxValue;
@@ -23,6 +25,7 @@ internal readonly record struct WriterReport(long Time, long Progress, long Writ
     private const string TimeMark = "/next";
 
     private const string SettledMark = "/settled", ProgressMark = "/progress/", WrittenMark = "/written/", HeldMark = "/held/";
+    private const string DelayedMark = "/delayed/";
 
     public static WriterReport None { get; } = new(-1, -1, -1);
 
@@ -31,7 +34,8 @@ internal readonly record struct WriterReport(long Time, long Progress, long Writ
         TaskMarks.Find(metadata, ProgressMark + topic),
         TaskMarks.Find(metadata, WrittenMark + topic),
         TaskMarks.Find(metadata, HeldMark + topic) is >= 0 and long held ? held : Nothing,
-        TaskMarks.Find(metadata, SettledMark));
+        TaskMarks.Find(metadata, SettledMark),
+        TaskMarks.Find(metadata, DelayedMark + topic) is >= 0 and long delayed ? delayed : Nothing);
 
     public void Write(TaskMarks marks, string topic)
     {
@@ -40,5 +44,6 @@ internal readonly record struct WriterReport(long Time, long Progress, long Writ
         marks.Set(WrittenMark + topic, Written);
         marks.Set(HeldMark + topic, Held == Nothing ? -1 : Held);
         marks.Set(SettledMark, Settled);
+        marks.Set(DelayedMark + topic, Delayed == Nothing ? -1 : Delayed);
     }
 }

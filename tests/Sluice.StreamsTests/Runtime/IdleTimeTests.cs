@@ -43,6 +43,30 @@ public sealed class IdleTimeTests : ShopFixture
     }
 
     [Fact]
+    public async Task A_merged_update_is_not_overtaken_by_a_newer_one_whose_interval_ends_first()
+    {
+        await SendAsync([At(1, D, "bad"), At(50, A, "x")]);
+        Instance shop = await StartAsync(streams => CountValues(
+            streams.From<string, string>("in").Select(FailIfStuck).ToTable("rows").MergeUpdates("merged", TimeSpan.FromSeconds(1))));
+        await UntilAsync(() => ((StreamsApplication)shop.App).Loop?.Tasks.All
+            .Any(task => task.Run?.Feeds[0].Sorter is { Count: > 0 }) == true);
+
+        _isStuck = false;
+        await UntilAsync(() => shop.Status.Processed == 4);
+        await shop.IdleAsync();
+        Assert.Equal(("bad=1", 0), (await ReadOutputAsync<string>(), shop.Status.Dropped["late"]));
+    }
+
+    [Fact]
+    public async Task The_clock_may_not_move_time_without_watermarks()
+    {
+        (Settings["Kafka:Streams:shop:IdleClockDelay"], Settings["Kafka:Streams:shop:PaceTimeout"]) = ("5s", "0s");
+
+        var failure = await Assert.ThrowsAsync<ConfigException>(() => StartAsync(CountValues));
+        Assert.Contains("IdleClockDelay needs watermarks", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Others_stop_before_more_waits_for_a_blocked_partition_than_fits_into_memory()
     {
         await SendAsync([At(0, D, "bad"), .. Enumerable.Range(1, 60).Select(second => At(second, A, "x"))]);

@@ -57,6 +57,28 @@ public sealed class WatermarkTableTests
         Assert.Equal((50, 5), (First.Watermark.Release, First.Watermark.Close));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void A_merged_update_holds_newer_records_in_all_later_repartitions_until_it_has_passed_them(long time)
+    {
+        Commit(In0, offset: 5, end: 5, time: 50);
+        Commit(In1, offset: 1, end: 1, time: 10, held: time, isDelay: true);
+        Commit(Middle, offset: 1, end: 1, time: 40);
+        (_counts["first"], _ends[new("first", 1)]) = (2, 0);
+        Poll();
+        Assert.Equal((time, time, time), (First.Watermark.Release, Second.Watermark.Release, Second.Watermark.Close));
+
+        Commit(In1, offset: 1, end: 1, time: 10);
+        _ends[new("first", 1)] = 1;
+        Poll();
+        Assert.Equal((50, time), (First.Watermark.Release, Second.Watermark.Close));
+
+        _committed[new("first", 1)] = new("first", 1, 1);
+        Poll();
+        Assert.Equal(40, Second.Watermark.Close);
+    }
+
     [Fact]
     public void A_new_partition_and_one_without_a_leader_are_not_idle()
     {
@@ -128,10 +150,12 @@ public sealed class WatermarkTableTests
         Assert.Equal((70, -1), (First.Watermark.Release, First.Watermark.Close));
     }
 
-    private void Commit(TopicPartition id, long offset, long end, long time, long held = WriterReport.Nothing, long settled = -1)
+    private void Commit(
+        TopicPartition id, long offset, long end, long time, long held = WriterReport.Nothing, long settled = -1, bool isDelay = false)
     {
         var marks = new TaskMarks();
-        new WriterReport(time, time, time, held, settled).Write(marks, id == Middle ? "second" : "first");
+        new WriterReport(time, time, time, held, settled, isDelay ? held : WriterReport.Nothing)
+            .Write(marks, id == Middle ? "second" : "first");
         (_committed[id], _ends[id]) = (new(id.Topic, id.Partition, offset, Metadata: marks.Write(time)), end);
     }
 
