@@ -22,6 +22,7 @@ public sealed partial class ProcessedStream<TKey, TState, TResult> : KStream<TKe
         Flow.Graph.AddStore(Flow.Step, new(_plan.TimerStore, StoreKind.Window) { IsTimeOrdered = true });
         Flow.Graph.AddStore(Flow.Step, new(_plan.ClockTimerStore, StoreKind.Window) { IsTimeOrdered = true });
         Flow.Step.Closing = new(GraceMs: 0);
+        Flow.Step.HasTimers = true;
         (_plan.OnTimer, _plan.IsOnTimerAsync) = (handler, true);
         return this;
     }

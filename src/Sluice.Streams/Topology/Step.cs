@@ -17,6 +17,8 @@ internal abstract class Step(StepGraph graph, IReadOnlySet<string> sources)
     /// <summary>Null unless its results depend on stream time.</summary>
     public ClosingTimes? Closing { get; set; }
 
+    public bool HasTimers { get; set; }
+
     public Step[] Parents { get; init; } = [];
 
     /// <summary>The parent whose times its results have, if the others are only looked up.</summary>

@@ -127,6 +127,7 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     public Topology Build()
     {
         if (_sources.Count == 0) throw new InvalidOperationException($"{application} reads no topic. Call From or Table in MapStreams.");
+        DelayRule.Require(application, _steps, FindBefore);
         _isBuilt = true;
         return new Topology
         {
@@ -174,13 +175,13 @@ internal sealed class StepGraph(string application, SerdeRegistry serdes, IServi
     }
 
     /// <summary>Returns the changelogs of the nearest stores from which records reach a step, also through a repartition.</summary>
-    private IEnumerable<string> FindTablesBefore(Step step)
-    {
-        IEnumerable<Step> before = step.Parents.Length > 0
-            ? step.Parents
-            : _steps.Where(sink => sink.Output is { } topic && IsRepartition(topic) && step.Sources.Contains(topic));
-        return before.SelectMany(one => one.Stores is [var table, ..] ? [table.ChangelogTopic(application)] : FindTablesBefore(one));
-    }
+    private IEnumerable<string> FindTablesBefore(Step step) =>
+        FindBefore(step).SelectMany(one => one.Stores is [var table, ..] ? [table.ChangelogTopic(application)] : FindTablesBefore(one));
+
+    private IEnumerable<Step> FindBefore(Step step) => step.Parents.Length > 0
+        ? step.Parents
+        : _steps.TakeWhile(earlier => earlier != step)
+            .Where(sink => sink.Output is { } topic && IsRepartition(topic) && step.Sources.Contains(topic));
 
     private bool IsRepartition(string topic) => _repartitions.Exists(repartition => repartition.Name == topic);
 
