@@ -92,6 +92,22 @@ public sealed class TopicTests
     }
 
     [Fact]
+    public void Each_topic_of_a_request_is_described_with_its_own_settings()
+    {
+        ControllerHarness harness = new ControllerHarness().WithBrokers(1);
+        var request = new CreateTopicsRequest { Topics = [Topic("a"), Topic("b"), Topic("c"), Topic("d")] };
+        request.Topics[0].Configs.Add(new() { Name = "retention.ms", Value = "1" });
+        request.Topics[1].Configs.Add(new() { Name = "retention.ms", Value = "1" });
+        request.Topics[2].Configs.Add(new() { Name = "retention.ms", Value = "2" });
+
+        CreateTopicsResponse response = harness.Do(harness.Controller.Topics.Create(request, harness.Random));
+
+        Assert.Equal(
+            ["1", "1", "2", "604800000"],
+            response.Topics.Select(topic => topic.Configs!.Single(config => config.Name == "retention.ms").Value));
+    }
+
+    [Fact]
     public void A_request_that_only_validates_changes_nothing()
     {
         ControllerHarness harness = new ControllerHarness().WithBrokers(1);
