@@ -77,7 +77,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         TItem[] all = [.. items.Distinct()];
         foreach (TItem item in all) ArgumentNullException.ThrowIfNull(item, nameof(items));
         if (all.Length == 0) return [];
-        var results = new Dictionary<TItem, TResult>();
+        var results = new Dictionary<TItem, TResult>(all.Length);
         try
         {
             await RunAsync(RepeatAsync, cancellationToken, operation).Stay();
@@ -90,12 +90,15 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
 
         async Task<bool> RepeatAsync(CancellationToken token)
         {
-            TItem[] open = [.. all.Where(item => !results.TryGetValue(item, out TResult? known) || IsPassing(known.Error))];
+            TItem[] open = results.Count == 0
+                ? all
+                : [.. all.Where(item => !results.TryGetValue(item, out TResult? known) || IsPassing(known.Error))];
             foreach (TResult result in await attempt(open, token).Stay()) results[result.Item] = result;
             if (requests.Silence is not null) cancellationToken.ThrowIfCancellationRequested();
-            if (!open.All(results.ContainsKey)) throw AdminErrors.IncompleteResponse(operation);
+            TResult[] answers = Array.ConvertAll(
+                open, item => results.TryGetValue(item, out TResult? answer) ? answer : throw AdminErrors.IncompleteResponse(operation));
             // Unknown topics are repeated for a shorter time than everything else, so that they come last.
-            Error? error = open.Select(item => results[item].Error).Where(IsPassing)
+            Error? error = answers.Select(static answer => answer.Error).Where(IsPassing)
                 .OrderBy(static one => AdminErrors.IsUnknownTopic(one!.Code)).FirstOrDefault();
             return error is null ? true : throw new KafkaException(error);
         }

@@ -204,23 +204,21 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     public async Task<Routes<TopicPartition>> FindLeadersAsync(
         IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
     {
-        var response = new MetadataResponse();
-        foreach (string[] names in partitions.Select(static one => one.Topic).Distinct().Chunk(ItemsPerRequest))
+        var first = new PackedMetadata();
+        var routes = new Routes<TopicPartition>();
+        foreach (IGrouping<string, TopicPartition>[] topics in partitions.GroupBy(static one => one.Topic).Chunk(ItemsPerRequest))
         {
+            string[] names = Array.ConvertAll(topics, static topic => topic.Key);
             MetadataResponse part = await FindTopicsAsync(names, cancellationToken).Stay();
-            response.Brokers = part.Brokers;
-            response.Topics.AddRange(part.Topics.IntersectBy(names, static topic => topic.Name));
+            part.Topics = [.. part.Topics.IntersectBy(names, static topic => topic.Name)];
+            Responsibilities.ReadLeaders(part, topics.SelectMany(static topic => topic), routes);
+            first.Add(part);
         }
-        Routes<TopicPartition> routes = Responsibilities.ReadLeaders(response, partitions);
         routes.IsReplacedAsync = async (leader, led, token) =>
         {
             // The first response has the epochs, which tell whether the second comes from a broker that is behind.
             HashSet<string> topics = [.. led.Select(static one => one.Topic)];
-            var first = new MetadataResponse
-            {
-                Brokers = response.Brokers, Topics = response.Topics.FindAll(topic => topics.Contains(topic.Name!)),
-            };
-            ClusterView before = MetadataReader.Read(ClusterView.Empty, first, topics);
+            ClusterView before = MetadataReader.Read(ClusterView.Empty, first.Unpack(topics), topics);
             ClusterView now = MetadataReader.Read(before, await FindTopicsAsync(topics, token).Stay(), topics);
             return new ReplicaRole(metadata, leader.Address, led) { IsRepeatable = true }.IsReplacedIn(now);
         };

@@ -9,10 +9,11 @@ internal static class Responsibilities
     private static readonly Comparer<MetadataResponsePartition> ByIndex =
         Comparer<MetadataResponsePartition>.Create(static (one, other) => one.PartitionIndex.CompareTo(other.PartitionIndex));
 
-    /// <summary>Returns the leaders of partitions.</summary>
-    public static Routes<TopicPartition> ReadLeaders(MetadataResponse response, IEnumerable<TopicPartition> partitions)
+    /// <summary>Returns the leaders of partitions, added to the routes so far.</summary>
+    public static Routes<TopicPartition> ReadLeaders(
+        MetadataResponse response, IEnumerable<TopicPartition> partitions, Routes<TopicPartition>? routes = null)
     {
-        var routes = new Routes<TopicPartition>();
+        routes ??= new Routes<TopicPartition>();
         Dictionary<int, BrokerNode> brokers = ReadBrokers(response);
         Dictionary<string, MetadataResponseTopic> topics = response.Topics.Where(static topic => topic.Name is not null)
             .ToDictionary(static topic => topic.Name!, StringComparer.Ordinal);

@@ -19,7 +19,7 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
     private const int ProvenPart = 16;
     private const int MaxLowWaterBytes = 4 << 20;
 
-    private readonly byte[] _buffer = new byte[BufferBytes];
+    private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(BufferBytes); // Pages that no response reaches stay free.
     private Socket? _socket = OperatingSystem.IsLinux() ? (stream as SocketStream)?.Socket : null; // null if it has no low-water mark
     private int _start;
     private int _end;

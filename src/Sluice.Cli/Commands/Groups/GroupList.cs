@@ -8,6 +8,9 @@ namespace Sluice.Cli.Commands.Groups;
 /// <summary><c>sluice group list</c> and <c>sluice share-group list</c>.</summary>
 internal sealed class GroupList : FriendlyCommand
 {
+    /// <summary>Of the earlier rounds, only the rows are kept, so the memory does not grow with the offsets of all groups.</summary>
+    private const int GroupsPerRound = 2_000;
+
     private readonly GroupScope _scope;
 
     public GroupList(GroupScope scope)
@@ -32,20 +35,31 @@ internal sealed class GroupList : FriendlyCommand
             return code;
         }
 
-        IAdminClient admin = run.WithoutWaiting(client.Admin);
-        GroupStanding[] standings = await GroupStanding.ReadAsync(admin, groups, CancellationToken.None);
-        var lags = (await admin.ReadLagsAsync(standings, CancellationToken.None)).ToDictionary(static lag => lag.Group);
-        if (GroupLags.DescribeGaps(standings) is { } gap) run.Warn(gap);
-        run.WarnOfUnreadEnds(lags.Values);
-        var table = new Table("group", "type", "state", "members", "lag");
-        foreach (GroupStanding standing in standings)
-        {
-            GroupListing group = standing.Listing;
-            table.Add(
-                group.Id, GroupRows.DescribeKind(group.Kind), GroupRows.DescribeState(group.State), standing.Members?.Count,
-                GroupRows.SumLag(lags.GetValueOrDefault(group.Id)));
-        }
-        run.Print(table);
+        run.Print(await ReadRowsAsync(run, run.WithoutWaiting(client.Admin), groups));
         return code;
+    }
+
+    private static async Task<Table> ReadRowsAsync(CommandRun run, IAdminClient admin, GroupListing[] groups)
+    {
+        var table = new Table("group", "type", "state", "members", "lag");
+        List<GroupStanding> withGaps = [];
+        List<GroupLag> withUnreadEnds = [];
+        foreach (GroupListing[] some in groups.Chunk(GroupsPerRound))
+        {
+            GroupStanding[] standings = await GroupStanding.ReadAsync(admin, some, CancellationToken.None);
+            var lags = (await admin.ReadLagsAsync(standings, CancellationToken.None)).ToDictionary(static lag => lag.Group);
+            withGaps.AddRange(standings.Where(static standing => standing.HasGap));
+            withUnreadEnds.AddRange(lags.Values.Where(static lag => lag.Partitions.Any(static partition => partition.End.IsSpecial)));
+            foreach (GroupStanding standing in standings)
+            {
+                GroupListing group = standing.Listing;
+                table.Add(
+                    group.Id, GroupRows.DescribeKind(group.Kind), GroupRows.DescribeState(group.State), standing.Members?.Count,
+                    GroupRows.SumLag(lags.GetValueOrDefault(group.Id)));
+            }
+        }
+        if (GroupLags.DescribeGaps(withGaps) is { } gap) run.Warn(gap);
+        run.WarnOfUnreadEnds(withUnreadEnds);
+        return table;
     }
 }
