@@ -7,16 +7,16 @@ namespace Sluice.Server.Quorum;
 internal static class StepLimits
 {
     /// <summary>The partitions that one turn of a sweep decides, and the records after which further requests wait.</summary>
-    public const int Partitions = 2_000;
+    public const int Partitions = 1_000;
 
     /// <summary>A decision with records costs at least as much as so many partitions: it builds an image and writes a batch.</summary>
-    public const int PartitionsPerBatch = 40;
+    public const int PartitionsPerBatch = 20;
 
     /// <summary>The controller waits while so many records are not committed, so that it can't outrun the other voters.</summary>
-    public const int UncommittedRecords = 2 * Partitions;
+    public const int UncommittedRecords = 4 * Partitions;
 
     /// <summary>The bytes of the log that a node applies in a step. A larger batch is taken whole.</summary>
-    public const int LogBytes = 128 << 10;
+    public const int LogBytes = 48 << 10;
 
     /// <summary>The bytes of the log in one fetch.</summary>
     public const int FetchBytes = 512 << 10;
