@@ -43,8 +43,10 @@ internal sealed class TieredReplicas(ClusterWorld world)
         foreach (PartitionLog log in FindLogs(name)) Compare(log, broker: 0, batches);
         if (storedEnd > 0) world.Tally.Count(Counter.LostTieredPartitions);
 
+        // A follower that asked for the lost records before its leader had reached the store repairs its gap at a later attempt.
         bool HasGoneOn() => world.AreServing && world.AreAllInSync && FindLogs(name) is [var first, ..] logs
             && Array.TrueForAll(logs, log => log.LastStableOffset == first.LogEndOffset && log.LogEndOffset >= storedEnd)
+            && Array.TrueForAll(logs, static log => !log.NeedsRepair)
             && world.Brokers.Any(broker => broker.Broker!.View.Topics.Find(name.Topic)?[name.Partition]?.Leader is not null);
     }
 
@@ -59,7 +61,12 @@ internal sealed class TieredReplicas(ClusterWorld world)
                 log.Remote!.Load(remote);
                 continue;
             }
-            using IFileLease file = read.Region!.Value.File;
+            if (read.Region is null)
+            {
+                string offsets = $"from {log.LogStartOffset}, locally from {log.LocalStartOffset}, to {log.LogEndOffset}";
+                throw new ViolationException("unreadable", $"{log.Partition} ({offsets}) has no batch at {offset}: {read.Error}");
+            }
+            using IFileLease file = read.Region.Value.File;
             byte[] bytes = new byte[read.Region.Value.Length];
             file.ReadAt(read.Region.Value.Position, bytes);
             RecordBatchHeader.TryRead(bytes, out RecordBatchHeader header);
@@ -67,7 +74,10 @@ internal sealed class TieredReplicas(ClusterWorld world)
             batches.TryAdd(header.BaseOffset, found);
             bool hasOtherEpoch = offset >= log.LogStartOffset && log.EpochAt(offset) != found.Epoch;
             if (header.BaseOffset > offset || batches[header.BaseOffset] != found || hasOtherEpoch)
-                throw new ViolationException("different-replicas", $"{log.Partition} on {broker} has {header} at {offset}");
+            {
+                string details = $"others have {batches[header.BaseOffset]}, and its epoch history says {log.EpochAt(offset)}";
+                throw new ViolationException("different-replicas", $"{log.Path} on {broker} has {found} at {offset}; {details}");
+            }
             offset = header.NextOffset;
         }
     }
