@@ -57,5 +57,5 @@ public sealed class MistakeTests
     [InlineData("* A list\n  ```sh\n  true\n  ```")]
     [InlineData("Type:\n\n    true")]
     public void A_block_that_nobody_would_run_is_reported(string text) =>
-        Assert.Single(new Page("docs/how-to/page.md", text).FindUncheckedCode());
+        Assert.Single(new Page("docs/start/page.md", text).FindUncheckedCode());
 }

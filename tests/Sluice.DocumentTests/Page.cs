@@ -17,7 +17,7 @@ internal sealed partial class Page(string path, string text)
     public string Prose => Code().Replace(text, "");
 
     /// <summary>True for a page that is followed step by step. The others are for looking things up.</summary>
-    public bool IsGuide => Guide().IsMatch(path) || Blocks.Any(static block => block.Language == "sh");
+    public bool IsGuide => Guide().IsMatch(path) || Blocks.Any(static block => block.Language == "sh" || block.IsOutput);
 
     public bool IsKorean => Korean().IsMatch(path);
 
@@ -33,7 +33,8 @@ internal sealed partial class Page(string path, string text)
         foreach (Block block in Blocks.Where(block => !block.IsUnderstood || (!IsGuide && block.Language != "csharp")))
             yield return $"{path}({block.Line}): no test knows what to do with this block";
         if (Prose.Contains("```", StringComparison.Ordinal)) yield return $"{path}: a fence is indented or not closed";
-        if (Guide().IsMatch(path) && Prose.Contains("\n\n    ", StringComparison.Ordinal)) yield return $"{path}: indented code isn't run";
+        bool isAllChecked = Guide().IsMatch(path) || path.StartsWith("docs/dotnet/", StringComparison.Ordinal);
+        if (isAllChecked && Prose.Contains("\n\n    ", StringComparison.Ordinal)) yield return $"{path}: indented code isn't run";
     }
 
     public override string ToString() => path;
@@ -51,7 +52,7 @@ internal sealed partial class Page(string path, string text)
     [GeneratedRegex(@"^(README[^/]*|docs/.*|src/Sluice\.(Client|Testing)/README)\.md$")]
     private static partial Regex ForUsers();
 
-    [GeneratedRegex("^(README|docs/(tutorial|how-to|course)/)")]
+    [GeneratedRegex("^(README|docs/(start|tutorial|course)/)")]
     private static partial Regex Guide();
 
     [GeneratedRegex(@"/ko(?=/)|\.ko(?=\.md$)")]
