@@ -1,6 +1,7 @@
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection;
 using Sluice.Inspection.Groups;
 
 namespace Sluice.Cli.Commands.Groups;
@@ -11,12 +12,14 @@ internal sealed class GroupList : FriendlyCommand
     /// <summary>Of the earlier rounds, only the rows are kept, so the memory does not grow with the offsets of all groups.</summary>
     private const int GroupsPerRound = 2_000;
 
+    private readonly PatternsArgument _patterns = new();
     private readonly GroupScope _scope;
 
     public GroupList(GroupScope scope)
         : base("list", "Lists the groups, with the number of records that each has yet to read.", SharedFlags.Cluster | SharedFlags.Output)
     {
         _scope = scope;
+        Add(_patterns);
         Examples = [new("List the groups", $"{scope.Command} list"), new("Print only the names", $"{scope.Command} list -o name")];
     }
 
@@ -25,9 +28,11 @@ internal sealed class GroupList : FriendlyCommand
         await using KafkaClient client = await run.ConnectAsync();
         GroupCensus census = await run.ListGroupsAsync(client.Admin);
         int code = census.Gap is null ? ExitCode.Ok : ExitCode.PartlyDone;
-        GroupListing[] groups = [.. census.Groups.Where(group => _scope.Includes(group.Kind))];
+        string[] patterns = run.Get(_patterns);
+        GroupListing[] groups = [.. census.Groups.Where(group => _scope.Includes(group.Kind) && NamePattern.Admits(patterns, group.Id))];
         (string kind, string flag) = _scope.IsShareOnly ? ("share groups", "--share-group") : ("groups", "-g");
-        if (groups is [] && census.Gap is null)
+        if (groups is [] && patterns.Length > 0) run.Say(PatternsArgument.DescribeNoMatch("group", patterns));
+        else if (groups is [] && census.Gap is null)
             run.Say($"There are no {kind}. A consumer makes one, as in 'sluice consume TOPIC {flag} GROUP'.");
         if (run.Format == OutputFormat.Name)
         {

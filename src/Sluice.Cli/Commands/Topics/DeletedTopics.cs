@@ -1,6 +1,8 @@
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Topics;
 
@@ -42,13 +44,15 @@ internal static class DeletedTopics
         $"{HumanText.FormatCount(topic.Partitions, "partition")}, {HumanText.FormatSize(topic.SizeBytes)}, "
         + $"deleted {HumanText.FormatTime(topic.DeletedAt)} by {topic.DeletedBy}";
 
-    public static async Task<int> PrintAsync(CommandRun run, IAdminClient admin)
+    public static async Task<int> PrintAsync(CommandRun run, IAdminClient admin, params string[] patterns)
     {
         DeletedTopicList list = await admin.ListDeletedTopicsAsync();
+        DeletedTopic[] topics = [.. list.Topics.Where(topic => NamePattern.Admits(patterns, topic.Name))];
         if (list.Topics.Count == 0) run.Say($"No deleted topic is kept. {DescribeRule(list)}");
-        if (run.Format == OutputFormat.Name) return run.PrintNames(list.Topics.Select(static topic => topic.Name).Distinct());
+        else if (topics is []) run.Say(PatternsArgument.DescribeNoMatch("deleted topic", patterns));
+        if (run.Format == OutputFormat.Name) return run.PrintNames(topics.Select(static topic => topic.Name).Distinct());
         var table = new Table("topic", "id", "partitions", "sizeBytes", "deletedAt", "deletedBy", "keptUntil", "obstacle");
-        foreach (DeletedTopic topic in list.Topics)
+        foreach (DeletedTopic topic in topics)
         {
             table.Add(
                 topic.Name, topic.Id.ToString(), topic.Partitions, Cell.Size(topic.SizeBytes), Cell.Time(topic.DeletedAt), topic.DeletedBy,

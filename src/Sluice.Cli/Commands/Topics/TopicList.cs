@@ -9,6 +9,8 @@ namespace Sluice.Cli.Commands.Topics;
 /// <summary><c>sluice topic list</c>.</summary>
 internal sealed class TopicList : FriendlyCommand
 {
+    private readonly PatternsArgument _patterns = new();
+
     private readonly Option<bool> _all = new("--all", "-a")
     {
         Description = "Also lists the internal topics, such as __consumer_offsets and _schemas.",
@@ -19,12 +21,14 @@ internal sealed class TopicList : FriendlyCommand
     public TopicList()
         : base("list", "Lists the topics, with their records and sizes.", SharedFlags.Cluster | SharedFlags.Output)
     {
+        Add(_patterns);
         Add(_all);
         Add(_deleted);
         Remarks = "The size is that of one copy. Compacted topics and those with transactions have fewer records than is shown.";
         Examples =
         [
             new("List the topics", "sluice topic list"),
+            new("List those whose names begin with tmp-", "sluice topic list 'tmp-*'"),
             new("Print only the names, from another cluster", "sluice topic list -o name -b kafka1:9092"),
         ];
     }
@@ -32,12 +36,15 @@ internal sealed class TopicList : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
-        if (run.Get(_deleted)) return await DeletedTopics.PrintAsync(run, client.Admin);
+        string[] patterns = run.Get(_patterns);
+        if (run.Get(_deleted)) return await DeletedTopics.PrintAsync(run, client.Admin, patterns);
         List<TopicDescription> topics =
             [.. (await client.Admin.DescribeAllTopicsAsync()).OrderBy(static topic => topic.Name, StringComparer.Ordinal)];
+        topics.RemoveAll(topic => !NamePattern.Admits(patterns, topic.Name));
         if (!run.Get(_all) && topics.Count > 0)
             topics.RemoveAll((await TopicRoles.ReadAsync(client.Admin, TopicRoles.Patience)).IsInternal);
-        if (topics.Count == 0) run.Say($"There are no topics. {await UndoHints.AdviseWithoutTopicsAsync(client.Admin)}");
+        if (topics.Count == 0 && patterns.Length > 0) run.Say(PatternsArgument.DescribeNoMatch("topic", patterns));
+        else if (topics.Count == 0) run.Say($"There are no topics. {await UndoHints.AdviseWithoutTopicsAsync(client.Admin)}");
         if (run.Format == OutputFormat.Name) return run.PrintNames(topics.Select(static topic => topic.Name));
 
         TopicContents contents = await TopicContents.ReadAsync(run, client.Admin, topics);
