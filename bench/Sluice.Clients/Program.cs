@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClientBenchmarks;
 
-// Compares Sluice.Client with Confluent.Kafka in alternating runs, and prints tables for docs/performance.md.
+// Compares Sluice.Client with Confluent.Kafka in alternating runs, and prints tables for docs/expect/performance.md.
 if (args is [FirstRecordComparison.ChildArgument, string client, string bootstrap, string topic])
 {
     FirstRecordComparison.RunChild(client, bootstrap, topic);

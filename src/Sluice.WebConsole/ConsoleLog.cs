@@ -45,6 +45,6 @@ internal static partial class ConsoleLog
     public static partial void PeopleShareUser(ILogger log, string issuer);
 
     [LoggerMessage(9414, LogLevel.Warning, "Console: \"{User}\" was logged out to make room, because {Users} users are logged in. "
-        + "Run another console, or see \"What it costs\" in docs/console.md.")]
+        + "Run another console, or see \"What it costs\" in docs/tools/console.md.")]
     public static partial void UserEvicted(ILogger log, string user, int users);
 }

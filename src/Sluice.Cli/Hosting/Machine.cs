@@ -15,7 +15,7 @@ using Sluice.WebConsole;
 
 namespace Sluice.Cli.Hosting;
 
-/// <summary>Chooses what depends on the operating system: disk, transport and limits. See docs/platforms.md.</summary>
+/// <summary>Chooses what depends on the operating system: disk, transport and limits. See docs/internals/platforms.md.</summary>
 internal static class Machine
 {
     public const int MaxRegistryConnections = 16384;

@@ -19,7 +19,7 @@ internal static class CommandsPage
         var page = new Markdown("Commands", "the help of the commands");
         page.Add("""
             This is what `--help` prints for [Sluice's commands](#sluices-commands) and for [Kafka's tools](#kafkas-tools).
-            [The command line](../command-line.md) explains what they have in common.
+            [The command line](../tools/command-line.md) explains what they have in common.
             """);
         page.Add("## Sluice's commands");
         page.Add(((DocumentedCommand)root).Remarks!);

@@ -39,7 +39,7 @@ internal static class SettingsPage
         page.Add("""
             A node reads them from [its file, variables and flags](../operations/start.md#settings). Where the last column names a flag,
             `sluice config set` changes the setting while the node runs. What can be set for all brokers can also be set for one.
-            [Security](../security.md) describes the settings of the authorizer, such as `super.users`.
+            [Authorization](../secure/acls.md) describes the settings of the authorizer, such as `super.users`.
             """);
         page.AddTable([.. Headings, "Change with"], byEffect[true].Select(static one => Describe(one, DescribeChange(one))));
         page.Add("### Settings that only the file changes");

@@ -3,7 +3,7 @@ using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Applying.Files;
 
-/// <summary>Reads the format of docs/operations/apply.md. It goes on after a wrong entry, so that one run names all of them.</summary>
+/// <summary>Reads the format of docs/tools/apply.md. It goes on after a wrong entry, so that one run names all of them.</summary>
 internal sealed class ClusterFileReader(List<FileProblem> problems)
 {
     private static readonly string[] Sections = ["settings", "topics", "ignore-topics", "acls", "quotas"];
