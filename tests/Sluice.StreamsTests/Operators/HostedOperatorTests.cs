@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Sluice.StreamsTests.Operators;
 
-/// <summary>The examples of docs/streams.md, in a host and on topics with several partitions.</summary>
+/// <summary>The examples of docs/dotnet/streams.md, in a host and on topics with several partitions.</summary>
 public sealed class HostedOperatorTests
 {
     private static readonly TimeWindows Minutes = TimeWindows.Tumbling(TimeSpan.FromMinutes(1), grace: TimeSpan.FromSeconds(10));
