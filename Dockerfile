@@ -1,4 +1,4 @@
-# Sluice with the variables and paths of the common images of Kafka. See docs/how-to/run-in-containers.md.
+# Sluice with the variables and paths of the common images of Kafka. See docs/deploy/containers.md.
 FROM node:22-bookworm-slim AS node
 
 # The SDK's image has no libzstd that is new enough to be linked into the program.

@@ -1,5 +1,5 @@
 # Three nodes with Prometheus and Grafana: docker-compose -f deploy/compose/cluster.yml up -d
-# docs/how-to/run-in-containers.md lists the addresses.
+# docs/deploy/containers.md lists the addresses.
 x-node: &node
   build: ../..
   restart: unless-stopped

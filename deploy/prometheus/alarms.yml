@@ -1,4 +1,4 @@
-# Alarms for Sluice. docs/how-to/alarms.md says what each one means, and what to do.
+# Alarms for Sluice. docs/recover/README.md says what each one means, and what to do.
 # A job whose name begins with "sluice" is one cluster. The annotation "console" is a path in its web console.
 # All durations are in minutes, because ./campaign alarms shortens those.
 groups:

@@ -4,7 +4,7 @@ using Sluice.TestKit.Histories;
 namespace Sluice.Scenarios;
 
 /// <summary>
-/// Takes three nodes from another release to this one and back, as docs/how-to/upgrade.md says: <c>./campaign upgrade</c>. Producers, a
+/// Takes three nodes from another release to this one and back, as docs/operate/upgrade.md says: <c>./campaign upgrade</c>. Producers, a
 /// group with members of both protocols and a transactional copier work all the time, and none of them may see an error.
 /// </summary>
 internal sealed class RollingUpgrade(string previous)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the Dockerfile and uses the compose files as docs/how-to/run-in-containers.md describes. usage, in the checkout: checks.sh PART …
+# Builds the Dockerfile and uses the compose files as docs/deploy/containers.md describes. usage, in the checkout: checks.sh PART …
 # OVERRIDES may name a folder whose single.yml and cluster.yml are added to the compose files.
 set -euo pipefail
 unset COMPOSE_PROFILES SLUICE_CONSOLE_PORT SLUICE_CONSOLE_PASSWORD

@@ -1,4 +1,4 @@
-# docs/operations/kubernetes.md explains how to install, scale and upgrade.
+# docs/deploy/kubernetes.md explains how to install, scale and upgrade.
 
 # The cluster and its objects are named RELEASE, or RELEASE-nameOverride, or fullnameOverride. Set one of these if the chart is a
 # dependency. They can't change later.

@@ -38,7 +38,7 @@ internal static class FormatAdvice
         if (!isDynamicController) return text;
         return settings.Quorum.BootstrapServers is [var only]
             ? $"{text}\nIf this node is {only.Host}:{only.Port} and the cluster is new, run this instead:\n{alone} --standalone"
-            : $"{text}\nIf the cluster is new, give its first controllers the same list instead (docs/operations/clusters.md):\n"
+            : $"{text}\nIf the cluster is new, give its first controllers the same list instead (docs/deploy/cluster.md):\n"
                 + $"{format} --initial-controllers 1@HOST:PORT:DIRECTORY_ID,2@HOST:PORT:DIRECTORY_ID,…";
     }
 

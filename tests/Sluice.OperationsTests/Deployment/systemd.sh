@@ -74,7 +74,7 @@ check() {
   # Before the root has changed, commands would reach the files of this machine.
   until pgrep -x -P $machine systemd >/dev/null && inside systemctl -q is-active multi-user.target; do kill -0 $machine; sleep 0.2; done
 
-  sed -n 's/^ *`sudo \(.*\)`\\\?$/\1/p' "$1/docs/how-to/run-with-systemd.md" | inside bash -ex
+  sed -n 's/^ *`sudo \(.*\)`\\\?$/\1/p' "$1/docs/deploy/systemd.md" | inside bash -ex
   wait_for_start 1
   inside grep -q '^Seccomp:.2' "/proc/$(show MainPID)/status"
   inside sluice topic create greetings

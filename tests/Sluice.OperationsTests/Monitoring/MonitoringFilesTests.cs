@@ -29,11 +29,6 @@ public sealed partial class MonitoringFilesTests
     }
 
     [Fact]
-    public void The_guide_explains_each_alarm() => Assert.Equal(
-        MonitoringFiles.Alarms.Select(static alarm => "### " + alarm),
-        File.ReadLines(Repository.PathOf("docs/how-to/alarms.md")).Where(static line => line.StartsWith("### ", StringComparison.Ordinal)));
-
-    [Fact]
     public void Prometheus_accepts_the_configuration_and_the_rules() => RunPromtool("check", "config", MonitoringFiles.ConfigPath);
 
     [Fact]

@@ -13,7 +13,7 @@ internal static class MetricsPage
     {
         var page = new Markdown("Metrics", "MetricCatalog, ProcessMetrics, ConsoleMetrics and RegistryMetrics");
         page.Add("""
-            A node shows these on its page `/metrics`. [Operations](../operations/monitoring.md#metrics) says how to read them, and
+            A node shows these on its page `/metrics`. [Operations](../operate/metrics.md#metrics) says how to read them, and
             [Health and telemetry](../dotnet/telemetry.md) has those of the client.
 
             The JMX name is that of the bean in Apache Kafka, followed by the attribute if the bean has several.

@@ -37,7 +37,7 @@ internal static class SettingsPage
             .OrderBy(static one => one.Name, StringComparer.Ordinal).ToLookup(static one => !SettingsWithoutEffect.IsListed(one.Name));
         page.Add("## Brokers");
         page.Add("""
-            A node reads them from [its file, variables and flags](../operations/start.md#settings). Where the last column names a flag,
+            A node reads them from [its file, variables and flags](../deploy/node.md#settings). Where the last column names a flag,
             `sluice config set` changes the setting while the node runs. What can be set for all brokers can also be set for one.
             [Authorization](../secure/acls.md) describes the settings of the authorizer, such as `super.users`.
             """);

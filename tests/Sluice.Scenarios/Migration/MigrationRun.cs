@@ -1,7 +1,7 @@
 namespace Sluice.Scenarios.Migration;
 
 /// <summary>
-/// Restarts all nodes three times, as docs/how-to/migrate-from-apache-kafka.md says: with Apache Kafka for comparison, with Sluice, and
+/// Restarts all nodes three times, as docs/deploy/migrate-from-apache-kafka.md says: with Apache Kafka for comparison, with Sluice, and
 /// with Apache Kafka again. In both directions, the first node comes back with an empty disk.
 /// </summary>
 internal sealed class MigrationRun(MigrationOptions options, SecuredCluster cluster, JavaApplications applications)

@@ -4,7 +4,7 @@ using static Sluice.Cli.Support.Terminals.HumanText;
 
 namespace Sluice.Cli.Commands.Capacity;
 
-/// <summary>Estimates the cluster for a workload. docs/how-to/plan-capacity.md says where the constants come from.</summary>
+/// <summary>Estimates the cluster for a workload. docs/internals/estimates.md says where the constants come from.</summary>
 internal sealed class CapacityPlan(Workload load)
 {
     private const double GiB = 1L << 30;

@@ -52,5 +52,5 @@ internal sealed class FolderOptions
     public ClusterFolder Open(CommandRun run) => new ClusterFolder(ReadPath(run)) is { Exists: true } folder
         ? folder
         : throw CommandFailedException.NotFound($"{ReadPath(run)} is not a folder from 'sluice cluster init'.\n"
-            + "Name that with --dir. For a cluster that was set up in another way, see docs/operations/clusters.md.");
+            + "Name that with --dir. For a cluster that was set up in another way, see docs/operate/scaling.md.");
 }

@@ -5,7 +5,7 @@ namespace Sluice.Cli.Engines.Costs;
 
 /// <summary>
 /// The one place where usage becomes money: for plans, for running clusters, and for what a change would save. It does no I/O.
-/// docs/operations/cost.md explains the constants.
+/// docs/internals/estimates.md explains the constants.
 /// </summary>
 internal static class CostModel
 {

@@ -25,10 +25,12 @@ public sealed partial class MetricCatalogTests
         Assert.Equal(MetricCatalog.All.Count, MetricCatalog.All.Select(static metric => metric.InstrumentName).Distinct().Count());
     }
 
-    [Fact]
-    public void The_documentation_names_only_metrics_that_exist()
+    [Theory]
+    [InlineData("docs/operate/metrics.md")]
+    [InlineData("docs/internals/observability.md")]
+    public void The_documentation_names_only_metrics_that_exist(string page)
     {
-        string text = File.ReadAllText(Repository.PathOf("docs/operations/monitoring.md"));
+        string text = File.ReadAllText(Repository.PathOf(page));
         string[] documented = [.. NameInText().Matches(text).Select(static match => match.Groups[1].Value)];
         Assert.NotEmpty(documented);
         Assert.Empty(documented.Except(MetricCatalog.All.Select(static metric => metric.Name)));
