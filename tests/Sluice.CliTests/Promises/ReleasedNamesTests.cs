@@ -9,11 +9,20 @@ namespace Sluice.CliTests.Promises;
 public sealed partial class ReleasedNamesTests
 {
     [Fact]
-    public void No_command_or_flag_is_gone() => Release.AssertNoneIsGone(
-        "commands",
-        ReadSections("commands").SelectMany(static section => Flags().Matches(section.Text)
-            .SelectMany(static option => option.Groups[1].Value.Split([' ', ',']))
-            .Select(flag => $"{section.Heading} {flag}").Append(section.Heading)));
+    public void No_command_or_flag_is_gone()
+    {
+        (string Heading, string Text)[] sections = [.. ReadSections("commands")];
+        string[][] general = [.. ReadOptions(sections.Single(static section => section.Heading == "General options").Text)];
+        List<string> names = [];
+        foreach ((string command, string help) in sections)
+        {
+            string[] taken = GeneralOptionNames().Match(help).Groups[1].Value.Split(", ", StringSplitOptions.RemoveEmptyEntries);
+            IEnumerable<string[]> options = ReadOptions(help).Concat(general.Where(words => words.Intersect(taken).Any()));
+            names.Add(command);
+            names.AddRange(options.SelectMany(static words => words).Select(word => $"{command} {word}"));
+        }
+        Release.AssertNoneIsGone("commands", names.Where(static name => !name.StartsWith("General options", StringComparison.Ordinal)));
+    }
 
     [Fact]
     public void No_setting_is_gone() => Release.AssertNoneIsGone(
@@ -59,6 +68,13 @@ public sealed partial class ReleasedNamesTests
     private static IEnumerable<(string Heading, string Text)> ReadSections(string page) =>
         from section in File.ReadAllText(Repository.PathOf($"docs/reference/{page}.md")).ReplaceLineEndings("\n").Split("\n#")
         select (section.Split('\n')[0].TrimStart('#', ' '), section);
+
+    /// <summary>Returns the words of each option: its names, and that of its value.</summary>
+    private static IEnumerable<string[]> ReadOptions(string help) =>
+        Flags().Matches(help).Select(static option => option.Groups[1].Value.Split([' ', ',']));
+
+    [GeneratedRegex("^ {4}General options: (.*)$", RegexOptions.Multiline)]
+    private static partial Regex GeneralOptionNames();
 
     /// <summary>The first column of an option in a help text. The lines that continue a description are indented further.</summary>
     [GeneratedRegex(@"^ {4,10}(-.*?)(  |$)", RegexOptions.Multiline)]

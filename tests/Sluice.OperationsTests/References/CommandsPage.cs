@@ -24,14 +24,39 @@ internal static class CommandsPage
         page.Add("## Sluice's commands");
         page.Add(((DocumentedCommand)root).Remarks!);
         page.AddTable(["Command", "What it does"], commands.Select(static one => Link(HelpText.FormatPath(one), one.Description)));
+        AddGeneralOptions(page, commands);
         foreach (Command command in commands)
         {
             page.Add($"### {HelpText.FormatPath(command)}");
-            page.AddCode(HelpText.Format(command, Width));
+            page.AddCode(FormatHelp(command));
         }
         AddTools(page);
         return page;
     }
+
+    private static void AddGeneralOptions(Markdown page, Command[] commands)
+    {
+        var all = new Command("general");
+        foreach (Option option in commands.SelectMany(ListGeneralOptions).DistinctBy(static option => option.Name)) all.Add(option);
+        page.Add("### General options");
+        page.Add("Each command below names those of these options that it takes.");
+        page.AddCode(SplitHelp(all).Single(static paragraph => paragraph.StartsWith("Options:", StringComparison.Ordinal)));
+    }
+
+    /// <summary>Returns the help of a command, with only the names of its general options.</summary>
+    private static string FormatHelp(Command command)
+    {
+        const string Heading = "General options:";
+        string names = string.Join(", ", ListGeneralOptions(command).Select(static option => option.Name));
+        IEnumerable<string> paragraphs = SplitHelp(command)
+            .Select(paragraph => paragraph.StartsWith(Heading, StringComparison.Ordinal) ? $"{Heading} {names}" : paragraph);
+        return string.Join("\n\n", paragraphs);
+    }
+
+    private static string[] SplitHelp(Command command) => HelpText.Format(command, Width).Split("\n\n");
+
+    private static IEnumerable<Option> ListGeneralOptions(Command command) =>
+        command.Options.Take((command as FriendlyCommand)?.SharedCount ?? 0);
 
     private static void AddTools(Markdown page)
     {
