@@ -64,7 +64,7 @@ internal static class CommandsPage
         page.Add("""
             Run one as `sluice kafka-topics`, or by its own name after [sluice links](#sluice-links).
             `kafka-server-start FILE` starts a node as [sluice server](#sluice-server) does, and `kafka-server-stop` stops it.
-            `schema-registry-start FILE` starts a [schema registry](../how-to/replace-confluents-registry.md).
+            `schema-registry-start FILE` starts a [schema registry](../operate/replace-confluents-registry.md).
             """);
         page.AddTable(["Tool", "What it does"], KafkaTools.Describe().Select(static tool => Link(tool.Name, tool.Description)));
         foreach (ToolDefinition tool in KafkaTools.Describe())
