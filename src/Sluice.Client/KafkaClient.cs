@@ -14,7 +14,12 @@ namespace Sluice;
 /// A client of one cluster. It can be used by many threads at once: create one for each process and share it. The constructor doesn't
 /// connect; the first operation does.
 /// </summary>
-/// <example><code>await using var kafka = new KafkaClient("localhost:9092");</code></example>
+/// <example><code>
+/// await using var kafka = new KafkaClient("localhost:9092");
+/// await kafka.ProduceAsync("orders", "alice", "shoes");
+/// await foreach (var order in kafka.ConsumeAsync&lt;string&gt;("orders", "shipping", StartFrom.Beginning))
+///     Console.WriteLine($"{order.Key}: {order.Value}");
+/// </code></example>
 public sealed class KafkaClient : IAsyncDisposable, IDisposable
 {
     private readonly InheritedSettings _settings;

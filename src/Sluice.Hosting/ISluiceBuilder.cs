@@ -6,6 +6,11 @@ using Sluice.Hosting.Binding;
 namespace Sluice.Hosting;
 
 /// <summary>Adds producers, listeners and topics to the client of one cluster.</summary>
+/// <example><code>
+/// var builder = Host.CreateApplicationBuilder();
+/// builder.AddSluice().AddTopic("orders", partitions: 6).AddProducer&lt;string, string&gt;("audit");
+/// await builder.Build().RunAsync();
+/// </code></example>
 public interface ISluiceBuilder
 {
     IServiceCollection Services { get; }

@@ -8,6 +8,10 @@ namespace Sluice.Hosting;
 /// Sets up a listener before it starts. This wins over attributes. The section <c>Kafka:Listeners:{id}</c> wins over both, so that
 /// operators can tune a listener without a new build.
 /// </summary>
+/// <example><code>
+/// app.MapTopic("orders", (string order) => Console.WriteLine(order))
+///     .WithGroup("shipping").WithConcurrency(8, Ordering.PerKey).WithRetry(3, TimeSpan.FromMinutes(1)).WithDeadLetter();
+/// </code></example>
 public sealed class ListenerBuilder
 {
     private Action<ListenerOptions>? _configure;

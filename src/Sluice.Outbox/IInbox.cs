@@ -3,6 +3,15 @@ using System.Data.Common;
 namespace Sluice.Outbox;
 
 /// <summary>Remembers which events were processed, so that a repeated event changes the database only once.</summary>
+/// <example><code>
+/// app.MapTopic("orders", async (ConsumeResult&lt;string, string&gt; record, IInbox inbox) =>
+/// {
+///     await using DbTransaction transaction = await connection.BeginTransactionAsync();
+///     if (!await inbox.TryAddAsync(transaction, "billing", record.Headers.GetString(OutboxHeaders.EventId)!)) return;
+///     // Change your own tables here, in the same transaction.
+///     await transaction.CommitAsync();
+/// });
+/// </code></example>
 public interface IInbox
 {
     /// <summary>Notes an event as processed, for <see cref="OutboxOptions.InboxRetention"/>.</summary>

@@ -7,6 +7,13 @@ namespace Sluice.Outbox;
 /// An event is published at least once. The first copies of the events with the same topic and key are in the order of their commits.
 /// A further copy can come at any later time, and has the same <see cref="OutboxHeaders"/>.
 /// </remarks>
+/// <example><code>
+/// var outbox = app.Services.GetRequiredService&lt;IOutbox&gt;();
+/// await using DbTransaction transaction = await connection.BeginTransactionAsync();
+/// // Change your own tables here, in the same transaction.
+/// await outbox.AddAsync(transaction, "orders", "order-1", "placed");
+/// await transaction.CommitAsync();
+/// </code></example>
 public interface IOutbox
 {
     /// <summary>Serializes an event and stores it as a part of the transaction. It needs no broker.</summary>

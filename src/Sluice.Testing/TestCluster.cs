@@ -9,7 +9,13 @@ namespace Sluice.Testing;
 /// The real broker in the process of a test: the same code, with disks and a network in memory. It starts in milliseconds, and needs no
 /// container and no port.
 /// </summary>
-/// <example><code>await using TestCluster cluster = await TestCluster.StartAsync();</code></example>
+/// <example><code>
+/// await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"));
+/// await using KafkaClient kafka = cluster.CreateClient();
+/// await kafka.ProduceAsync("orders", "alice", "shoes");
+/// var orders = await cluster.Topic("orders").WaitForAsync&lt;string&gt;(1);
+/// Assert.Equal("shoes", orders[0].Value);
+/// </code></example>
 public sealed class TestCluster : IAsyncDisposable
 {
     private const int Controllers = 3;

@@ -10,4 +10,9 @@ namespace Sluice;
 /// <see cref="KafkaTimeoutException"/>. A class that needs only a part of the interface can ask for that part, such as
 /// <see cref="ITopicAdmin"/>.
 /// </remarks>
+/// <example><code>
+/// await kafka.Admin.EnsureTopicAsync("orders", partitions: 6);
+/// GroupLag lag = await kafka.Admin.DescribeGroupLagAsync("billing");
+/// Console.WriteLine($"{lag.TotalRecords} records wait.");
+/// </code></example>
 public interface IAdminClient : ITopicAdmin, IPartitionAdmin, IConfigAdmin, IGroupAdmin, IClusterAdmin, ISecurityAdmin, ITransactionAdmin;

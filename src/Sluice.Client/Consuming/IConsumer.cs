@@ -7,6 +7,13 @@ namespace Sluice;
 /// Reads records, as a member of a group or from fixed partitions. Only one loop may run at a time. All other members can be called from
 /// any thread.
 /// </summary>
+/// <example><code>
+/// await using var consumer = kafka.CreateConsumer&lt;string, string&gt;(
+///     new ConsumerConfig { GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest });
+/// consumer.Subscribe("orders");
+/// await foreach (var order in consumer.ConsumeAsync())
+///     Console.WriteLine($"{order.Key}: {order.Value}");
+/// </code></example>
 public interface IConsumer<TKey, TValue> : IAsyncDisposable
 {
     /// <summary>The partitions that the consumer reads now.</summary>

@@ -8,6 +8,12 @@ namespace Sluice;
 /// A record is serialized before the call returns, so its buffers and objects can be used again at once. The exception is a serializer
 /// that first has to get a schema: with one of those, don't change the key or the value until the task has ended.
 /// </remarks>
+/// <example><code>
+/// await using var producer = kafka.CreateProducer&lt;string, string&gt;();
+/// for (int i = 0; i &lt; 1000; i++)
+///     await producer.EnqueueAsync("events", key: "alice", value: $"event {i}");
+/// await producer.FlushAsync();
+/// </code></example>
 public interface IProducer<TKey, TValue> : IAsyncDisposable
 {
     ProducerStatus Status { get; }

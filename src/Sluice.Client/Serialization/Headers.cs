@@ -8,7 +8,10 @@ namespace Sluice;
 /// The headers of a record, in order. Several headers can have the same name. The headers of a consumed record can't be changed, but they
 /// can be kept, and a producer can send them again. To change them, create a copy: <c>new Headers(record.Headers)</c>.
 /// </summary>
-/// <example><code>var headers = new Headers { { "source", "shop" }, { "checksum", bytes } };</code></example>
+/// <example><code>
+/// var headers = new Headers { { "source", "shop" }, { "checksum", new byte[] { 4, 2 } } };
+/// await kafka.ProduceAsync("orders", "alice", "shoes", headers);
+/// </code></example>
 public sealed class Headers : IReadOnlyList<Header>
 {
     // The headers as a record contains them. If they aren't null, this object never changes, and _list is only their decoded form.

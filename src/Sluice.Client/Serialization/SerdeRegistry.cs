@@ -23,7 +23,11 @@ namespace Sluice;
 /// A registry can be changed until a producer or consumer uses it, and <see cref="Default"/> never. After that, the methods that change it
 /// throw an <see cref="InvalidOperationException"/>, as those of <see cref="JsonSerializerOptions"/> do.
 /// </remarks>
-/// <example><code>new SerdeRegistry().Add(new MoneySerde()).UseJson(ShopJsonContext.Default)</code></example>
+/// <example><code>
+/// var json = new JsonSerializerOptions { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
+/// var options = new KafkaClientOptions { Serdes = new SerdeRegistry().UseJson(json) };
+/// await using var kafka = new KafkaClient(new ClientConfig { BootstrapServers = "localhost:9092" }, options);
+/// </code></example>
 public sealed class SerdeRegistry
 {
     private readonly Dictionary<Type, SerdeEntry> _added = [];

@@ -10,6 +10,15 @@ namespace Sluice;
 /// One loop at a time can read. Everything else, including acknowledgements, can be done from any thread. The consumer asks for records
 /// only while the loop waits for some, because their locks begin to run out at once. It renews those that the loop has not taken yet.
 /// </remarks>
+/// <example><code>
+/// await using var consumer = kafka.CreateShareConsumer&lt;string, string&gt;(new ShareConsumerConfig { GroupId = "mailers" });
+/// consumer.Subscribe("mails");
+/// await foreach (var mail in consumer.ConsumeAsync())
+/// {
+///     if (mail.Value is null) mail.Reject();
+///     else Console.WriteLine($"Sending to {mail.Value}");
+/// }
+/// </code></example>
 public interface IShareConsumer<TKey, TValue> : IAsyncDisposable
 {
     /// <summary>The name of this consumer in its group.</summary>

@@ -7,6 +7,13 @@ namespace Sluice;
 /// If a record or an offset fails or is canceled, the transaction can't be committed, also if nobody has awaited that call. After the
 /// commit or the abort has begun, adding to it throws an <see cref="InvalidOperationException"/>.
 /// </remarks>
+/// <example><code>
+/// await using var producer = kafka.CreateProducer&lt;string, string&gt;(new ProducerConfig { TransactionalId = "bank-1" });
+/// await using var transfer = await producer.BeginTransactionAsync();
+/// await transfer.EnqueueAsync("accounts", "alice", "-10");
+/// await transfer.EnqueueAsync("accounts", "bob", "+10");
+/// await transfer.CommitAsync();
+/// </code></example>
 public interface ITransaction<TKey, TValue> : IAsyncDisposable
 {
     /// <summary>Sends a record and waits for its offset. Enqueuing is faster, and just as safe.</summary>

@@ -1,6 +1,15 @@
 namespace Sluice;
 
 /// <summary>Reads records as a member of a group, and writes what follows from them exactly once.</summary>
+/// <example><code>
+/// await using var billing = kafka.CreateTransactionalProcessor&lt;string, string, string, string&gt;(
+///     new ConsumerConfig { GroupId = "billing" }, new ProducerConfig { TransactionalId = "billing-1" });
+/// await billing.RunAsync("orders", async (orders, transaction, token) =>
+/// {
+///     foreach (var order in orders)
+///         await transaction.EnqueueAsync("invoices", order.Key, $"Please pay for {order.Value}.", token);
+/// });
+/// </code></example>
 public interface ITransactionalProcessor<TKey, TValue, TOutKey, TOutValue> : IAsyncDisposable
 {
     /// <summary>

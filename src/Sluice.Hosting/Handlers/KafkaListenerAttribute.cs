@@ -7,6 +7,14 @@ namespace Sluice.Hosting;
 /// class has methods with <see cref="KafkaHandlerAttribute"/>, or one <see cref="IMessageHandler{TKey, TValue}"/> for each type.
 /// </summary>
 /// <param name="topics">A name that begins with <c>^</c> is a regular expression.</param>
+/// <example><code>
+/// // Register it with builder.AddSluice().AddListener&lt;Billing&gt;().
+/// class Billing
+/// {
+///     [KafkaListener("orders", GroupId = "billing")]
+///     public void Bill([FromKey] string customer, string order) => Console.WriteLine($"{customer}: {order}");
+/// }
+/// </code></example>
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Class)]
 public sealed class KafkaListenerAttribute(params string[] topics) : Attribute
 {

@@ -9,6 +9,13 @@ namespace Sluice.Hosting;
 /// handler has thrown, and after the partition was given up: the record is delivered again, with another context.
 /// A handler that throws has failed even if it has called <see cref="Ack"/>.
 /// </remarks>
+/// <example><code>
+/// app.MapTopic("mails", (string address, MessageContext context) =>
+/// {
+///     if (address.Contains('@')) Console.WriteLine($"Attempt {context.Attempt} for {address}");
+///     else context.DeadLetter("This is no address.");
+/// }).WithDeadLetter();
+/// </code></example>
 public sealed class MessageContext
 {
     private const string TestName = "test";

@@ -10,6 +10,13 @@ namespace Sluice.Streams;
 /// Functions get null for a tombstone. If <typeparamref name="TValue"/> can't be null, they are not called: <c>Where</c> and <c>Select</c>
 /// pass the tombstone on, and other steps drop and count it. Functions must not change the keys and values that they get.
 /// </remarks>
+/// <example><code>
+/// streams.From&lt;string, string&gt;("clicks")
+///     .Where(page => page != "/health")
+///     .GroupBy("by-page", page => page)
+///     .Window(TimeWindows.Tumbling(TimeSpan.FromMinutes(1), grace: TimeSpan.FromSeconds(10)))
+///     .Count("views").WhenClosed().To("views-per-minute");
+/// </code></example>
 public partial class KStream<TKey, TValue>
 {
     internal KStream(Flow<TKey, TValue> flow) => Flow = flow;

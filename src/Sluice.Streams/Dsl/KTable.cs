@@ -5,6 +5,9 @@ namespace Sluice.Streams;
 
 /// <summary>The current value of each key, divided among the tasks. Its functions never get a tombstone.</summary>
 /// <remarks>Functions are called again for old values, so their results must depend only on their arguments.</remarks>
+/// <example><code>
+/// streams.Table&lt;string, string&gt;("city-of-customer").GroupBy("by-city", city => city).Count("residents").To("residents");
+/// </code></example>
 public partial class KTable<TKey, TValue>
 {
     internal KTable(Flow<TKey, TValue> flow, string name) => (Flow, Name) = (flow, name);

@@ -5,6 +5,9 @@ using Sluice.Streams.Topologies;
 namespace Sluice.Streams;
 
 /// <summary>Where the steps of an application begin. Serdes are those of the client, unless a step names its own.</summary>
+/// <example><code>
+/// app.MapStreams("site", streams => streams.From&lt;string, string&gt;("clicks").GroupByKey().Count("visits").To("visits"));
+/// </code></example>
 public sealed partial class StreamsBuilder
 {
     private readonly StepGraph _graph;
