@@ -87,9 +87,11 @@ internal sealed class DescriptorWriter(ProtoOptions options)
             Number = field.Number,
             Label = Enum.Parse<FieldDescriptorProto.Types.Label>(field.Label ?? "optional", ignoreCase: true),
             Type = (FieldDescriptorProto.Types.Type)field.Type,
-            JsonName = field.Option("json_name")?.Text ?? ProtoField.CamelCase(field.Name),
             Options = OptionsOf(field, FieldOptions.Parser),
         };
+
+        // Confluent's Java client prints each json_name that it gets, and would then look up another text than the registered one.
+        if (field.Option("json_name") is { } jsonName) target.JsonName = jsonName.Text;
         if (field.TypeName.Target is not null) target.TypeName = field.TypeName.Qualified;
         if (field.Extendee is { } extendee) target.Extendee = extendee.Qualified;
         if (field is { Label: "optional", File.Syntax: "proto3" }) target.Proto3Optional = true;

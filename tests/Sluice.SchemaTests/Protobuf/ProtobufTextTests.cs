@@ -107,9 +107,17 @@ public sealed class ProtobufTextTests
 
         Assert.Contains("map<string, .google.protobuf.Value> fields = 1;", text);
         again.Name = original.Name;
-        foreach (DescriptorProto message in again.MessageType.Concat(again.MessageType[0].NestedType))
-            message.Field.ToList().ForEach(field => field.ClearJsonName());
         Assert.Equal(original, again);
+    }
+
+    [Fact]
+    public void A_field_of_a_descriptor_has_a_json_name_only_if_its_schema_has_one()
+    {
+        var schema = Protos.Parse(Protos.Proto3 + "message Tide { int32 sea_level = 1; int32 at_noon = 2 [json_name = 'noon']; }");
+
+        var file = FileDescriptorProto.Parser.ParseFrom(Convert.FromBase64String(schema.TextIn("serialized")!));
+
+        Assert.Equal([null, "noon"], file.MessageType[0].Field.Select(static one => one.HasJsonName ? one.JsonName : null));
     }
 
     [Fact]
