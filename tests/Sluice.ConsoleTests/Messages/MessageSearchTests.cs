@@ -52,7 +52,7 @@ public sealed class MessageSearchTests
 
     [Theory]
     [InlineData("city = New York")]
-    [InlineData("a = 1 or b = 2")]
+    [InlineData("(a = 1 or b = 2")]
     [InlineData("a => 1")]
     [InlineData("a <> 1")]
     [InlineData("city:Bonn")]
@@ -61,7 +61,7 @@ public sealed class MessageSearchTests
     [InlineData("= 1")]
     [InlineData("a and b and c and d and e and f and g and h and i")]
     public void What_is_no_condition_is_refused_instead_of_matching_nothing(string text) =>
-        Assert.Throws<FormatException>(() => FieldCondition.Parse(text));
+        Assert.Throws<FormatException>(() => FilterParser.Parse(text));
 
     [Fact]
     public async Task Filters_find_fields_and_escaped_letters()

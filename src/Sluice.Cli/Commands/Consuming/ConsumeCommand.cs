@@ -52,6 +52,8 @@ internal sealed class ConsumeCommand : FriendlyCommand
 
     private readonly Option<bool> _json = new("--json") { Description = "Prints each record with all its parts as a line of JSON." };
 
+    private readonly FieldsOption _fields = new("Prints these fields as columns.");
+
     private readonly SearchOptions _search = new();
 
     private readonly Option<bool> _follow = new("--follow") { Description = "Waits for more records at the end, until Ctrl-C." };
@@ -74,7 +76,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
     {
         _isTail = _follow.Hidden = _until.Hidden = isTail;
         Add(_topics);
-        Option[] options = [_group, _shareGroup, _from, _until, _count, _partitions, _format, _json, _follow, _readCommitted];
+        Option[] options = [_group, _shareGroup, _from, _until, _count, _partitions, _format, _json, _fields, _follow, _readCommitted];
         foreach (Option option in options.Concat(_search.All).Concat(_showing.All)) Add(option);
         Examples =
         [
@@ -82,6 +84,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
             new("Print the last ten records of each partition, with details", $"sluice {Name} orders --from -10 -f '%p %o %d %k %v'"),
             new("Search the last hour", $"sluice {Name} orders --from @-1h --filter 'coffee|tea' --json"),
             new("Search by fields of JSON, Avro or Protobuf", $"sluice {Name} orders --where 'customer.city = Bonn and total > 10'"),
+            new("Show some fields as columns", $"sluice {Name} orders --fields record.key,customer.city,total"),
             new("Find a key that is a 64-bit number", $"sluice {Name} counts --key-as integer --key 42 -f '%k %v'"),
             new("Decode without a registry", $"sluice {Name} orders --value-schema-file order.proto#shop.Order"),
             new("Print Avro or Protobuf as JSON, also into a pipe", $"sluice {Name} orders --decode"),
@@ -101,19 +104,23 @@ internal sealed class ConsumeCommand : FriendlyCommand
         var format = new RecordFormat(run.Get(_format) ?? "%v", output, run.Terminal.IsOutInteractive);
         using RecordFileWriter? json = run.Get(_json) ? RecordFileWriter.CreateWithoutSchemas(output) : null;
         RecordSearch? search = _search.Read(run);
-        bool readsAll = json is not null || search is { NeedsContent: true };
-        bool isForPeople = run.Terminal.IsOutInteractive && json is null;
+        FieldColumns? columns = _fields.Read(run);
+        bool readsAll = json is not null || columns is not null || search is { NeedsContent: true };
+        bool isForPeople = columns is not null || (run.Terminal.IsOutInteractive && json is null);
         FieldChoice keys = _showing.ChooseKeys(run, isForPeople, isUsed: readsAll || format.ShowsKeys, _search.NeedsDecodedKeys(run));
-        FieldChoice values = _showing.ChooseValues(run, isForPeople, readsAll || format.ShowsValues, _search.NeedsDecodedValues(run));
+        bool needsFields = columns is not null || _search.NeedsDecodedValues(run);
+        FieldChoice values = _showing.ChooseValues(run, isForPeople, readsAll || format.ShowsValues, needsFields);
         await using RecordDecoding decoding = CreateDecoding(run, keys, values, hasKeysInOutput: json is not null || format.ShowsKeys);
         RecordPrinter.Write write = json is null ? format.Write : json.Write;
+        if (columns is not null) write = new ColumnPrinter(columns, output, run.Terminal.IsOutInteractive).Write;
         if (keys.IsOnlyForSearch || values.IsOnlyForSearch) write = WriteAsShown(write, keys, values);
-        var printer = new RecordPrinter(output, decoding, write, run.Get(_count) ?? long.MaxValue) { Search = search };
+        var printer = new RecordPrinter(output, decoding, write, run.Get(_count) ?? long.MaxValue) { Search = search, Columns = columns };
 
         Position? chosenStart = run.Get(_from) is null ? null : from;
         if (run.Get(_shareGroup) is { } queue)
             await new ShareReading(queue, printer, decoding, run).RunAsync(run.Get(_topics), chosenStart, Follows(run));
         else await ReadPartitionsAsync(numbers, from, until, printer, run);
+        printer.WarnOfMissingFields();
         if (search is not null) WarnOfMisses(run, printer, search, decoding, values);
         return decoding.HasUndecodedValues && values.IsDemanded ? ExitCode.PartlyDone : ExitCode.Ok;
     }
@@ -131,10 +138,9 @@ internal sealed class ConsumeCommand : FriendlyCommand
     /// <summary>Says what may have kept the search from finding records.</summary>
     private void WarnOfMisses(CommandRun run, RecordPrinter printer, RecordSearch search, RecordDecoding decoding, FieldChoice values)
     {
-        printer.WarnOfMissingFields();
         if (printer.WrittenCount == 0)
         {
-            _search.ExplainNoMatch(run);
+            _search.ExplainNoMatch(run, search);
             if (decoding.IgnoresKeyFailures && search.KeyNote is { } note) run.Warn(note);
         }
         if (search.HasMissedSchema && values.IsStoredByDefault && _search.HasPattern(run))
@@ -180,7 +186,8 @@ internal sealed class ConsumeCommand : FriendlyCommand
 
     private void Check(CommandRun run)
     {
-        InputText.AllowOne(("--format", run.Get(_format) is not null), ("--json", run.Get(_json)));
+        InputText.AllowOne(
+            ("--format", run.Get(_format) is not null), ("--json", run.Get(_json)), ("--fields", run.Get(_fields) is not null));
         InputText.AllowOne((_isTail ? "tail" : "--follow", Follows(run)), ("--until", run.Get(_until) is not null));
         InputText.AllowOne(("--group", run.Get(_group) is not null), ("--partition", run.Get(_partitions) is [_, ..]));
         if (run.Get(_count) < 0) throw CommandFailedException.Usage("--count must be at least 0.");

@@ -18,6 +18,9 @@ internal sealed class RecordPrinter(OutputBuffer output, RecordDecoding decoding
 
     public RecordSearch? Search { get; init; }
 
+    /// <summary>The fields that are written, or null for whole records.</summary>
+    public FieldColumns? Columns { get; init; }
+
     /// <summary>The number of records that were looked at.</summary>
     public long ReadCount { get; private set; }
 
@@ -39,9 +42,11 @@ internal sealed class RecordPrinter(OutputBuffer output, RecordDecoding decoding
         WrittenCount++;
     }
 
-    /// <summary>Warns of each field of the search that no record has had so far, once.</summary>
+    /// <summary>Warns of each field of the search or the columns that no record has had so far, once.</summary>
     public void WarnOfMissingFields()
     {
         foreach (string note in Search?.MissingFieldNotes ?? []) decoding.WarnOnce(note);
+        foreach (string name in Columns?.MissingNames ?? [])
+            decoding.WarnOnce($"None of the records has the field \"{name}\". Check its spelling, and name the fields around it.");
     }
 }

@@ -13,7 +13,7 @@ internal sealed class SearchOptions
     {
         HelpName = "CONDITION",
         Description = "Takes only records whose value or key has such a field: 'customer.city = Bonn and total > 10'. "
-            + "Compares with =, !=, <, <=, >, >=, or ~ for a part of a text. May be repeated.",
+            + "Compares with =, !=, <, <=, >, >=, or ~ for a part of a text. Joins with and, or and parentheses. May be repeated.",
     };
 
     private readonly Option<string?> _key = new("--key")
@@ -65,7 +65,7 @@ internal sealed class SearchOptions
         {
             return new RecordSearch(new SearchTerms
             {
-                Fields = string.Join(" and ", conditions), Key = run.Get(_key), Header = run.Get(_header), Text = run.Get(_text),
+                FurtherFields = conditions, Key = run.Get(_key), Header = run.Get(_header), Text = run.Get(_text),
                 Pattern = run.Get(_filter),
             });
         }
@@ -79,10 +79,11 @@ internal sealed class SearchOptions
         }
     }
 
-    /// <summary>Is called when nothing was found. It warns if the regular expression was probably meant as a condition.</summary>
-    public void ExplainNoMatch(CommandRun run)
+    /// <summary>When nothing was found, warns if the regular expression was probably meant as a condition, or for headers.</summary>
+    public void ExplainNoMatch(CommandRun run, RecordSearch search)
     {
-        if (run.Get(_filter) is { } pattern && FieldCondition.AreComparisons(pattern))
+        if (search.HasPatternInHeader) run.Warn("A header matches, but --filter searches keys and values. --text searches headers too.");
+        if (run.Get(_filter) is { } pattern && FilterParser.AreComparisons(pattern))
             run.Warn($"--filter takes a regular expression, and nothing has matched it. To compare fields, write --where '{pattern}'.");
     }
 }

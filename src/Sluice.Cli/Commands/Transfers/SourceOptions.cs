@@ -101,7 +101,7 @@ internal sealed class SourceOptions(string rawDescription)
             };
         }
         printer.WarnOfMissingFields();
-        if (printer is { Search: not null, WrittenCount: 0 }) _search.ExplainNoMatch(run);
+        if (printer is { Search: not null, WrittenCount: 0 }) _search.ExplainNoMatch(run, printer.Search);
         if (plan.HeldBack is [] || printer.IsFull) return code;
         run.Warn($"An open transaction keeps back the records of {HumanText.FormatCount(plan.HeldBack.Count, "partition")}. "
             + "When it has ended, "

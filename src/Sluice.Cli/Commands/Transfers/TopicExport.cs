@@ -7,6 +7,7 @@ using Sluice.Cli.Commands.Schemas;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection.Records;
 using Sluice.Inspection.Records.Files;
+using Sluice.Inspection.Records.Search;
 using Sluice.Inspection.Records.Writing;
 using Sluice.Inspection.Schemas;
 
@@ -29,6 +30,7 @@ internal sealed class TopicExport : FriendlyCommand
     }.AcceptOnlyFromAmong("jsonl", "json", "csv", "values");
 
     private readonly Option<bool> _overwrite = new("--overwrite") { Description = "Replaces a file that exists." };
+    private readonly FieldsOption _fields = new("Writes CSV with these fields as columns, or with '*' all that the values have.");
     private readonly SourceOptions _source = new("Decodes nothing, and takes no schemas along.");
 
     public TopicExport()
@@ -37,12 +39,13 @@ internal sealed class TopicExport : FriendlyCommand
     {
         Add(_topic);
         Add(_file);
-        foreach (Option option in _source.All.Prepend(_overwrite).Prepend(_format)) Add(option);
+        foreach (Option option in _source.All.Prepend(_overwrite).Prepend(_fields).Prepend(_format)) Add(option);
         Examples =
         [
             new("Save a topic", "sluice topic export orders orders.jsonl"),
             new("Give the large orders of a day to a spreadsheet",
                 "sluice topic export orders large.csv --from @-1d --where 'total > 100'"),
+            new("Give each field a column", "sluice topic export orders orders.csv --fields '*'"),
             new("Compress it", "sluice topic export orders | gzip > orders.jsonl.gz"),
         ];
     }
@@ -65,7 +68,11 @@ internal sealed class TopicExport : FriendlyCommand
     {
         SourceChoice choice = _source.Read(run, decodes: true);
         string? path = run.Get(_file) is { } given and not "-" ? given : null;
-        RecordFileFormat format = ChooseFormat(run.Get(_format) ?? Path.GetExtension(path ?? "").TrimStart('.').ToLowerInvariant());
+        string formatName = run.Get(_format) ?? Path.GetExtension(path ?? "").TrimStart('.').ToLowerInvariant();
+        RecordFileFormat format = ChooseFormat(formatName);
+        FieldColumns? columns = _fields.Read(run);
+        if (columns is not null && formatName is not ("csv" or ""))
+            throw CommandFailedException.Usage("--fields writes CSV.\nCall the file .csv, or use --format csv.");
         await using KafkaClient client = await SourceOptions.ChooseCluster(run).ConnectAsync<ConsumerConfig>(run.Terminal);
         TopicDescription topic = await client.Admin.FindTopicAsync(run.Get(_topic));
         ReadingPlan plan = await choice.PlanAsync(client, topic);
@@ -73,10 +80,15 @@ internal sealed class TopicExport : FriendlyCommand
         var output = new OutputBuffer(file?.Stream ?? run.Terminal.RawOut);
         await using var registry = new ChosenRegistry(run);
         await using var decoding = new RecordDecoding(run, choice.Keys, choice.Values);
-        using var writer = RecordFileWriter.Create(format, output, (name, part, schema) => ListEarlier(registry, name, part, schema));
+        if (columns is { Names: [.., "*"] }) columns = await FindAllFieldsAsync(run, client, topic, plan);
+        using RecordFileWriter writer = columns is not null
+            ? RecordFileWriter.CreateForColumns(output, columns)
+            : RecordFileWriter.Create(format, output, (name, part, schema) => ListEarlier(registry, name, part, schema));
         bool lacksSchemas = false;
-        var printer =
-            new RecordPrinter(output, decoding, _source.KeepNumbers(run, registry, Write), choice.MaxRecords) { Search = choice.Search };
+        var printer = new RecordPrinter(output, decoding, _source.KeepNumbers(run, registry, Write), choice.MaxRecords)
+        {
+            Search = choice.Search, Columns = columns,
+        };
         int code = await _source.ReadAsync(
             run, client, topic, plan, printer, printsToTerminal: file is null && run.Terminal.IsOutInteractive);
         string count = HumanText.FormatCount(printer.WrittenCount, "record");
@@ -86,8 +98,10 @@ internal sealed class TopicExport : FriendlyCommand
         file?.Complete();
         run.Say($"Exported {count} of \"{topic.Name}\"{(path is null ? "" : $" to {path}")}.");
         if (!lacksSchemas) return code;
-        run.Warn("The file has the bytes of all values, but lacks schemas, so it is of no use with another registry.\n"
-            + "Name the registry with --registry. If the values have no schema, add --raw.");
+        string loss = columns is null
+            ? "The file has the bytes of all values, but lacks schemas, so it is of no use with another registry."
+            : "The file lacks the fields of values whose schemas were not found.";
+        run.Warn($"{loss}\nName the registry with --registry. If the values have no schema, add --raw.");
         return ExitCode.PartlyDone;
 
         void Write(in DecodedRecord record)
@@ -101,6 +115,26 @@ internal sealed class TopicExport : FriendlyCommand
             {
                 throw new CommandFailedException(unfit.Message);
             }
+        }
+    }
+
+    /// <summary>The heading comes first, but any record can bring another field. So the records are read twice.</summary>
+    private async Task<FieldColumns> FindAllFieldsAsync(CommandRun run, KafkaClient client, TopicDescription topic, ReadingPlan plan)
+    {
+        SourceChoice choice = _source.Read(run, decodes: true);
+        string chosenBefore = run.Get(_fields)![..run.Get(_fields)!.LastIndexOf('*')];
+        FieldColumns columns = FieldsOption.Parse(chosenBefore + "record.value");
+        var names = new OrderedDictionary<string, bool>();
+        await using var decoding = new RecordDecoding(run, choice.Keys, choice.Values);
+        var printer = new RecordPrinter(new OutputBuffer(Stream.Null), decoding, AddFields, choice.MaxRecords) { Search = choice.Search };
+        await _source.ReadAsync(run, client, topic, plan, printer);
+        return columns;
+
+        void AddFields(in DecodedRecord record)
+        {
+            int known = names.Count;
+            foreach (string name in FieldColumns.ListFields(record)) names.TryAdd(name, true);
+            if (names.Count > known) columns = FieldsOption.Parse(chosenBefore + string.Join(',', names.Keys));
         }
     }
 

@@ -27,6 +27,20 @@ internal sealed class CsvRecordWriter : RecordFileWriter
         _json = new Utf8JsonWriter(_cell, new JsonWriterOptions { Encoder = JsonRecordWriter.Escaping });
     }
 
+    public static void WriteCell(IBufferWriter<byte> output, ReadOnlySpan<byte> text, bool isGuarded)
+    {
+        bool isQuoted = text.ContainsAny(NeedQuotes) || text is [.., (byte)' '];
+        if (isQuoted) output.Write("\""u8);
+        if (isGuarded) output.Write([SpreadsheetText.Guard]);
+        for (int quote; (quote = text.IndexOf((byte)'"')) >= 0; text = text[(quote + 1)..])
+        {
+            output.Write(text[..quote]);
+            output.Write("\"\""u8);
+        }
+        output.Write(text);
+        if (isQuoted) output.Write("\""u8);
+    }
+
     public override void Write(in DecodedRecord record)
     {
         Begin();
@@ -105,28 +119,14 @@ internal sealed class CsvRecordWriter : RecordFileWriter
     private void WriteJson()
     {
         _json.Flush();
-        if (_cell.WrittenCount > "{}".Length) WriteCell(_cell.WrittenSpan, isGuarded: false);
+        if (_cell.WrittenCount > "{}".Length) WriteCell(_output, _cell.WrittenSpan, isGuarded: false);
         _cell.ResetWrittenCount();
         _json.Reset();
     }
 
     private void WriteText(ReadOnlySpan<byte> text)
     {
-        WriteCell(text, SpreadsheetText.NeedsGuard(text));
+        WriteCell(_output, text, SpreadsheetText.NeedsGuard(text));
         _output.Write(","u8);
-    }
-
-    private void WriteCell(ReadOnlySpan<byte> text, bool isGuarded)
-    {
-        bool isQuoted = text.ContainsAny(NeedQuotes) || text is [.., (byte)' '];
-        if (isQuoted) _output.Write("\""u8);
-        if (isGuarded) _output.Write([SpreadsheetText.Guard]);
-        for (int quote; (quote = text.IndexOf((byte)'"')) >= 0; text = text[(quote + 1)..])
-        {
-            _output.Write(text[..quote]);
-            _output.Write("\"\""u8);
-        }
-        _output.Write(text);
-        if (isQuoted) _output.Write("\""u8);
     }
 }

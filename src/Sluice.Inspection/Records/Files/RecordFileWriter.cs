@@ -1,4 +1,5 @@
 using System.Buffers;
+using Sluice.Inspection.Records.Search;
 
 namespace Sluice.Inspection.Records.Files;
 
@@ -26,6 +27,10 @@ internal abstract class RecordFileWriter : IDisposable
     /// <summary>Returns a writer of JSON Lines that name their schemas only by id, for those who stay with one registry.</summary>
     public static RecordFileWriter CreateWithoutSchemas(IBufferWriter<byte> output) =>
         new JsonRecordWriter(output, new FieldNotes(FieldNames.Key), new FieldNotes(FieldNames.Value));
+
+    /// <summary>Returns a writer of CSV that has only these columns. An import takes its rows as values.</summary>
+    public static RecordFileWriter CreateForColumns(IBufferWriter<byte> output, FieldColumns columns) =>
+        new CsvColumnWriter(output, columns);
 
     /// <exception cref="FormatException">The format is <see cref="RecordFileFormat.Values"/>, and the value can't be a line.</exception>
     public abstract void Write(in DecodedRecord record);

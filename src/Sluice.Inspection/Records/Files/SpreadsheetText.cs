@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using Sluice.Inspection.Records.Search;
 
 namespace Sluice.Inspection.Records.Files;
 
@@ -20,6 +21,15 @@ internal static partial class SpreadsheetText
         if (Starts.Contains(text[0])) return true;
         string letters = Encoding.UTF8.GetString(text);
         return Convertible().IsMatch(letters) && !SmallInteger().IsMatch(letters);
+    }
+
+    /// <summary>True if a spreadsheet may run the text. A negative number is harmless.</summary>
+    public static bool MayBeFormula(ReadOnlySpan<byte> text)
+    {
+        text = text.TrimStart(" \t\r\n\v\f"u8);
+        if (text is [(byte)'-', ..]) return !JsonNumber.TryRead(text, out _);
+        bool hasWideSign = text.StartsWith("＝"u8) || text.StartsWith("＋"u8) || text.StartsWith("－"u8) || text.StartsWith("＠"u8);
+        return hasWideSign || text is [(byte)'=' or (byte)'+' or (byte)'@', ..];
     }
 
     public static ReadOnlyMemory<byte> Unguard(ReadOnlyMemory<byte> cell) => cell.Span is [Guard, ..] ? cell[1..] : cell;

@@ -1,27 +1,18 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using Sluice.Inspection.Schemas;
 using Sluice.Schemas;
 
 namespace Sluice.Inspection.Records.Search;
 
 /// <summary>
 /// A condition for a field of JSON, such as <c>customer.city = Köln</c> or <c>total &gt; 10</c>. A path alone asks whether the field
-/// exists. The field is that of the value, or that of the key if the value has none. A path has names with dots between them, and a
-/// name may have dots of its own. An array stands for each of its elements, unless the path chooses one, as in <c>items[0].price</c>.
+/// exists. The field is that of the value, or that of the key if the value has none.
 /// </summary>
-internal sealed partial class FieldCondition
+internal sealed class FieldCondition
 {
-    private const int MaxLength = 500;
-    private const int MaxConditions = 8;
-    private const int MaxSchemas = 1024;
     private const int MaxExampleBytes = 60;
-    private const string Quoted = """(?>"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')""";
 
-    private readonly string[] _readings;
-    private readonly FieldPath[] _literalPaths;
-    private readonly Dictionary<ParsedSchema, List<(int[] Message, FieldPath[] Paths)>> _pathsBySchema = [];
+    private readonly NamedField _field;
     private readonly string _operator;
     private readonly byte[] _wanted;
     private readonly bool _wantsNumber;
@@ -32,27 +23,21 @@ internal sealed partial class FieldCondition
 
     private bool _hasCompared;
 
-    private FieldCondition(string path, string comparison, string wanted)
+    public FieldCondition(string path, string comparison, string wanted)
     {
-        Path = Unquote(path);
-
-        // It may begin with $. or a dot, as in JSONPath and jq. In quotes, it may also be a name that has brackets.
-        IEnumerable<string> names = Path.Split(['.', '[', ']']).Where(static name => name is not ("" or "$" or "*"));
-        string dotted = string.Concat(names.Select(static name => name + '.'));
-        _readings = IsQuoted(path) && Path + '.' != dotted ? [dotted, Path + '.'] : [dotted];
-        _literalPaths = [.. _readings.Select(reading => new FieldPath(reading, Test))];
+        _field = new NamedField(path, dotted => new FieldPath(dotted, Test));
         _operator = comparison;
-        _wanted = Encoding.UTF8.GetBytes(Unquote(wanted));
+        _wanted = Encoding.UTF8.GetBytes(NamedField.Unquote(wanted));
         _wantedUnescaped = wanted is ['"', .. var inner, _] ? Encoding.UTF8.GetBytes(JsonEscapes.Unescape(inner)) : _wanted;
-        _wantsNumber = !IsQuoted(wanted) && JsonNumber.TryRead(_wanted, out _);
-        if (comparison == "~") _part = new TextSearch(Unquote(wanted));
+        _wantsNumber = !NamedField.IsQuoted(wanted) && JsonNumber.TryRead(_wanted, out _);
+        if (comparison == "~") _part = new TextSearch(NamedField.Unquote(wanted));
     }
 
     /// <summary>The field, as the user has written it.</summary>
-    public string Path { get; }
+    public string Path => _field.Name;
 
     /// <summary>True once a record or a schema has had the field.</summary>
-    public bool HasFoundField { get; private set; }
+    public bool HasFoundField => _field.IsFound;
 
     /// <summary>A value of the field, as it is shown, if none so far was of a type that the wanted one can be compared with.</summary>
     public string? IncomparableValue { get; private set; }
@@ -62,48 +47,11 @@ internal sealed partial class FieldCondition
 
     public bool IsComparison => _operator is not "";
 
-    [GeneratedRegex(
-        $"""\G(?<path>{Quoted}|(?>[^\s"'=!<>~:]+))"""
-        + $"""(?:\s*(?<operator>[=!<>]=|[=<>~])\s*(?<wanted>{Quoted}|(?>[^\s"'=!<>~]\S*)))?"""
-        + @"(?:\s+(?:and|AND|&&)\s+|\z)")]
-    private static partial Regex Syntax { get; }
-
-    /// <summary>Reads conditions that have <c>and</c> between them.</summary>
-    /// <exception cref="FormatException">The text is something else.</exception>
-    public static FieldCondition[] Parse(string text)
-    {
-        if (text.Length > MaxLength) throw new FormatException($"The conditions are too long. Use at most {MaxLength} characters.");
-        text = text.Trim();
-        MatchCollection found = Syntax.Matches(text);
-        if (found.Sum(static one => one.Length) is int read && read < text.Length)
-        {
-            throw new FormatException($"\"{text[read..]}\" is no condition for fields. Write a name, one of = != < <= > >= ~, and "
-                + "a value, with \"and\" before the next condition. Put quotes around text that has spaces.");
-        }
-        if (found.Count > MaxConditions) throw new FormatException($"Use at most {MaxConditions} conditions for fields.");
-        return [.. found.Select(static one => one.Groups).Select(static parts =>
-            new FieldCondition(parts["path"].Value, parts["operator"].Value, parts["wanted"].Value))];
-    }
-
-    /// <summary>True if the whole text reads as conditions, each of which compares a field with a value.</summary>
-    public static bool AreComparisons(string text)
-    {
-        MatchCollection found = Syntax.Matches(text);
-        bool isAllRead = found.Count > 0 && found.Sum(static one => one.Length) == text.Length;
-        return isAllRead && found.All(static one => one.Groups["operator"].Success);
-    }
-
     public bool Matches(in DecodedRecord record, FieldViews keyViews, FieldViews valueViews)
     {
         if (!IsDoubtful && LacksWanted(record.Value) && LacksWanted(record.Key)) return false;
         return (Test(record.Value, valueViews) ?? Test(record.Key, keyViews)) is { } passes && passes != (_operator == "!=");
     }
-
-    private static bool IsQuoted(string text) => text is ['"' or '\'', ..];
-
-    private static string Unquote(string text) => IsQuoted(text)
-        ? string.Join('\\', text[1..^1].Split(@"\\").Select(part => part.Replace($"\\{text[0]}", text[..1], StringComparison.Ordinal)))
-        : text;
 
     /// <summary>True if the bytes don't have the text that a field must equal. That is much quicker to see than reading JSON.</summary>
     private bool LacksWanted(in ShownField field)
@@ -118,30 +66,7 @@ internal sealed partial class FieldCondition
     {
         // With its defaults, a Protobuf message has all fields. A path alone asks whether one is set.
         ReadOnlySpan<byte> json = IsComparison ? views.Get(field, JsonView.WithDefaults) : field.Text;
-        bool? passes = null;
-        foreach (FieldPath path in field.Kind == ShownAs.SchemaJson ? FindPaths(field.BySchema!.Value) : _literalPaths)
-        {
-            passes = path.Test(json) ?? passes;
-            if (passes == true) break;
-        }
-        HasFoundField |= passes is not null;
-        return passes;
-    }
-
-    private FieldPath[] FindPaths(in DecodedField field)
-    {
-        if (_pathsBySchema.Count > MaxSchemas) _pathsBySchema.Clear();
-        if (!_pathsBySchema.TryGetValue(field.Schema!, out var byMessage)) _pathsBySchema[field.Schema!] = byMessage = [];
-        foreach ((int[] message, FieldPath[] known) in byMessage)
-        {
-            if (field.MessagePath.Span.SequenceEqual(message)) return known;
-        }
-        (ParsedSchema schema, int[] messagePath) = (field.Schema!, field.MessagePath.ToArray());
-        string[] declared = [.. _readings.SelectMany(reading => schema.FindPaths(reading, messagePath))];
-        HasFoundField |= declared is not [];
-        FieldPath[] paths = [.. _literalPaths, .. declared.Except(_readings).Select(path => new FieldPath(path, Test))];
-        byMessage.Add((messagePath, paths));
-        return paths;
+        return _field.Test(field, json);
     }
 
     private bool Test(JsonTokenType type, ReadOnlySpan<byte> text)

@@ -13,17 +13,26 @@ internal sealed class FieldPath
 
     private readonly byte[] _path;
     private readonly byte[]? _lastName;
-    private readonly Func<JsonTokenType, ReadOnlySpan<byte>, bool> _test;
+    private readonly Func<JsonTokenType, ReadOnlySpan<byte>, bool>? _test;
+    private readonly List<Range>? _places;
     private bool? _result;
+    private bool _isInArray;
 
     /// <param name="path">A <see cref="DottedPath"/>.</param>
     /// <param name="test">Gets the kind of a value, and its text without quotes and escapes.</param>
     public FieldPath(string path, Func<JsonTokenType, ReadOnlySpan<byte>, bool> test)
+        : this(path) => _test = test;
+
+    /// <param name="path">A <see cref="DottedPath"/>.</param>
+    /// <param name="places">Gets the place of each value in the result of <see cref="FindJson"/>. A test passes if there is any.</param>
+    public FieldPath(string path, List<Range> places)
+        : this(path) => _places = places;
+
+    private FieldPath(string path)
     {
         _path = Encoding.UTF8.GetBytes(path);
         _lastName = path.Split('.').Where(static name => name is not "*" && !name.All(char.IsAsciiDigit))
             .Select(Encoding.UTF8.GetBytes).LastOrDefault();
-        _test = test;
     }
 
     /// <summary>Leaves out what may stand around JSON: the id of a schema, a byte order mark, and space.</summary>
@@ -43,7 +52,7 @@ internal sealed class FieldPath
         bool hasFields = bytes is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'];
         if (!hasFields && !(_path is [] && IsScalar(bytes))) return null;
         if (!bytes.Contains((byte)'\\') && bytes.IndexOf(_lastName) < 0) return null;
-        _result = null;
+        (_result, _isInArray) = (null, false);
         var json = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = 200 });
         try
         {
@@ -54,7 +63,7 @@ internal sealed class FieldPath
         {
             // What came before the flaw counts, such as the fields before a NaN.
         }
-        return _result;
+        return _places is [_, ..] ? true : _result;
     }
 
     private static bool IsScalar(ReadOnlySpan<byte> bytes) => bytes is [(byte)'"', .., (byte)'"'] || JsonNumber.TryRead(bytes, out _)
@@ -78,9 +87,17 @@ internal sealed class FieldPath
 
     private void Visit(ref Utf8JsonReader json, scoped ReadOnlySpan<byte> path)
     {
+        if (path.IsEmpty && _places is not null)
+        {
+            int start = (int)json.TokenStartIndex;
+            json.Skip();
+            _places.Add(start..(int)json.BytesConsumed);
+            _result = !_isInArray; // Further elements can have the field too.
+            return;
+        }
         if (path.IsEmpty)
         {
-            _result = _test(json.TokenType, ReadText(ref json, out byte[]? rented));
+            _result = _test!(json.TokenType, ReadText(ref json, out byte[]? rented));
             if (rented is not null) ArrayPool<byte>.Shared.Return(rented);
         }
         if (json.TokenType == JsonTokenType.StartArray) VisitElements(ref json, path);
@@ -92,6 +109,7 @@ internal sealed class FieldPath
         bool choosesOne = int.TryParse(
             path[..Math.Max(0, path.IndexOf((byte)'.'))], NumberStyles.None, CultureInfo.InvariantCulture, out int chosen);
         if (choosesOne) path = path[(path.IndexOf((byte)'.') + 1)..];
+        else _isInArray = true;
         for (int index = 0; _result != true && json.Read() && json.TokenType != JsonTokenType.EndArray; index++)
         {
             if (!choosesOne || index == chosen) Visit(ref json, path);

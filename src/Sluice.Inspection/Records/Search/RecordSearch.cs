@@ -15,6 +15,7 @@ internal sealed class RecordSearch
     private readonly WholeField? _headerValue;
     private readonly TextSearch? _text;
     private readonly PatternSearch? _pattern;
+    private readonly FieldFilter _filter;
     private readonly FieldCondition[] _conditions;
     private readonly FieldViews _keyViews = new();
     private readonly FieldViews _valueViews = new();
@@ -33,7 +34,8 @@ internal sealed class RecordSearch
         if (header is [_, var value]) _headerValue = new WholeField(value);
         if (terms.Text is { } text) _text = new TextSearch(text);
         if (terms.Pattern is { } pattern) _pattern = new PatternSearch(pattern);
-        _conditions = FieldCondition.Parse(terms.Fields ?? "");
+        _filter = FieldFilter.AllOf([.. terms.FurtherFields.Prepend(terms.Fields ?? "").Select(FilterParser.Parse)]);
+        _conditions = [.. _filter.Conditions];
     }
 
     /// <summary>False if <see cref="MatchesHeader"/> alone decides, so that no record must be decoded.</summary>
@@ -41,6 +43,9 @@ internal sealed class RecordSearch
 
     /// <summary>True if a value that begins with the id of a schema was searched without any attempt to decode it.</summary>
     public bool HasMissedSchema { get; private set; }
+
+    /// <summary>True if a header had the pattern before any record matched. Patterns search only keys and values.</summary>
+    public bool HasPatternInHeader { get; private set; }
 
     /// <summary>False until the content of a record was searched. Until then, no field counts as missing.</summary>
     public bool HasSearched { get; private set; }
@@ -96,17 +101,13 @@ internal sealed class RecordSearch
         bool matches = hasKey
             && (_text is null || HasText(record, _text) || HasTextInHeader(record.Stored.Headers, _text))
             && (_pattern is null || HasText(record, _pattern));
-        foreach (FieldCondition condition in _conditions)
-        {
-            // A misspelt field must be noticed also if another term has ruled out every record.
-            if (matches || condition.IsDoubtful) matches &= condition.Matches(record, _keyViews, _valueViews);
-        }
+        matches &= _filter.Matches(record, _keyViews, _valueViews, isDecided: !matches);
         Note(record, matches);
         if (hasKey && !matches && record.Value.BySchema is { IsRegistryFault: true }) RegistryFault ??= record.Value.Problem;
         return matches;
     }
 
-    private static bool HasTextInHeader(HeaderCursor header, TextSearch text)
+    private static bool HasTextInHeader(HeaderCursor header, ITextSearch text)
     {
         while (header.Read())
         {
@@ -152,6 +153,8 @@ internal sealed class RecordSearch
         HasSearched = true;
         _hasMetSchemas |= record.Value is { Kind: ShownAs.SchemaJson, BySchema.Schema.Language: not SchemaLanguage.Json };
         _hasMatched |= matches;
+        if (_pattern is not null && !_hasMatched && !HasPatternInHeader)
+            HasPatternInHeader = HasTextInHeader(record.Stored.Headers, _pattern);
         _valueProblem ??= record.Value.Problem;
         HasMissedSchema |= record.Value is { Kind: ShownAs.Stored, Problem: null } && FieldDecoder.HasId(record.Value.Stored);
 

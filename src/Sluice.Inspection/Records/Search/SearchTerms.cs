@@ -17,4 +17,7 @@ internal sealed record SearchTerms
 
     /// <summary>Conditions for fields, such as <c>city = Bonn and total &gt; 10</c>.</summary>
     public string? Fields { get; init; }
+
+    /// <summary>More texts like <see cref="Fields"/>. Each must hold by itself, whatever <c>or</c> the others have.</summary>
+    public IReadOnlyList<string> FurtherFields { get; init; } = [];
 }
