@@ -73,16 +73,19 @@ internal sealed class AuditCommand : FriendlyCommand
     private static Table List(IEnumerable<AuditEntry> entries, OutputFormat format)
     {
         string[] columns = ["id", "time", "user", "address", "action", "resource", "changes"];
-        var table = new Table(format == OutputFormat.Table ? columns : [.. columns, "omittedChanges", "uncertain", "clientId", "node"]);
+        string[] details = ["omittedChanges", "uncertain", "clientId", "node", "grantedBy"];
+        var table = new Table(format == OutputFormat.Table ? columns : [.. columns, .. details]);
         foreach (AuditEntry entry in entries)
         {
             Cell changes = format is OutputFormat.Json or OutputFormat.Jsonl
                 ? ListChanges(entry)
                 : Summarize(entry, format == OutputFormat.Table ? ChangesInRow : int.MaxValue);
+            string groups = string.Join("; ", entry.GrantedBy);
+            string user = format == OutputFormat.Table && groups.Length > 0 ? $"{entry.User} (through {groups})" : entry.User;
             Cell[] row =
             [
-                entry.Id, Cell.Time(entry.Time), entry.User, entry.Address, entry.Action, entry.Resource, changes,
-                entry.OmittedChanges, entry.IsUncertain, entry.ClientId, entry.NodeId,
+                entry.Id, Cell.Time(entry.Time), user, entry.Address, entry.Action, entry.Resource, changes,
+                entry.OmittedChanges, entry.IsUncertain, entry.ClientId, entry.NodeId, groups,
             ];
             table.Add(row[..table.Columns.Count]);
         }

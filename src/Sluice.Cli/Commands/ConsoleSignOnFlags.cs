@@ -19,6 +19,7 @@ internal sealed class ConsoleSignOnFlags
         [OidcSettings.ClientIdName] = Flag("--oidc-client-id", "ID", "The console's client id at the provider."),
         [OidcSettings.UserClaimName] = Flag("--oidc-user-claim", "CLAIM", "The claim that names a person. Default: email."),
         [OidcSettings.UserPrefixName] = Flag("--oidc-user-prefix", "TEXT", "What the brokers put before that name. Default: oidc/."),
+        [OidcSettings.GroupsClaimName] = Flag("--oidc-groups-claim", "LIST", "The claims in which the brokers find a person's groups."),
         [OidcSettings.UsersName] = Flag("--oidc-users", "LIST", "Who may log in, such as *@example.com. Default: everybody."),
         [OidcSettings.ScopesName] = Flag("--oidc-scopes", "LIST", "The scopes to ask for. Default: openid,email,profile,offline_access."),
         [OidcSettings.CaLocationName] = Flag("--oidc-ca", "FILE", "The provider's certificate authority, as PEM."),

@@ -56,6 +56,7 @@ internal static class AuditPages
             Sequence = record.Sequence,
             IsUncertain = record.IsUncertain,
             OmittedChanges = record.OmittedChanges,
+            GrantedBy = record.GrantedBy,
         };
     }
 

@@ -27,30 +27,46 @@ internal sealed class AclSet
             yield return (_entries[i].Id, acl);
     }
 
+    /// <summary>Returns the ACLs that <see cref="Collect"/> sums up for a resource.</summary>
+    public IEnumerable<AclImage> ApplyingTo(AclResourceType type, string name)
+    {
+        List<(AclPatternType Type, string Name)> patterns = [(AclPatternType.Literal, AclNames.Wildcard), (AclPatternType.Literal, name)];
+        for (int length = name.Length; length >= 0 && FindLongestPrefix(type, name.AsMemory(0, length)) is >= 0 and int found;)
+        {
+            string prefix = _entries.ItemRef(found).Acl!.ResourceName;
+            patterns.Add((AclPatternType.Prefixed, prefix));
+            length = prefix.Length - 1;
+        }
+        return patterns.SelectMany(pattern => WithPattern(type, pattern.Type, pattern.Name), static (_, one) => one.Acl);
+    }
+
     /// <summary>True if any of the ACLs applies to the resource.</summary>
     public bool Covers(AclResourceType type, string name) =>
         HasLiteral(type, name) || HasLiteral(type, AclNames.Wildcard) || FindLongestPrefix(type, name.AsMemory()) >= 0;
 
     /// <summary>Returns what the ACLs say about a resource, or about all resources whose names begin with a prefix.</summary>
-    public AclGrants Collect(AclResourceType type, string name, bool isPrefix)
+    /// <remarks>With a <paramref name="member"/>, only the ACLs of that user's groups count.</remarks>
+    public AclGrants Collect(AclResourceType type, string name, bool isPrefix, UserAliases? member = null)
     {
         if (IsEmpty) return default;
-        AclGrants grants = CollectEqual(type, AclPatternType.Literal, AclNames.Wildcard);
-        if (!isPrefix) grants = grants.Union(CollectEqual(type, AclPatternType.Literal, name));
+        AclGrants grants = CollectEqual(type, AclPatternType.Literal, AclNames.Wildcard, member);
+        if (!isPrefix) grants = grants.Union(CollectEqual(type, AclPatternType.Literal, name, member));
         for (int length = name.Length; length >= 0 && FindLongestPrefix(type, name.AsMemory(0, length)) is >= 0 and int found;)
         {
             string prefix = _entries.ItemRef(found).Acl!.ResourceName;
-            grants = grants.Union(CollectEqual(type, AclPatternType.Prefixed, prefix));
+            grants = grants.Union(CollectEqual(type, AclPatternType.Prefixed, prefix, member));
             length = prefix.Length - 1;
         }
         return grants;
     }
 
-    private AclGrants CollectEqual(AclResourceType type, AclPatternType pattern, string name)
+    private AclGrants CollectEqual(AclResourceType type, AclPatternType pattern, string name, UserAliases? member)
     {
         AclGrants grants = default;
         for (int i = FindLast(type, pattern, name.AsMemory()); At(i, type, pattern) is { } acl && acl.ResourceName == name; i--)
-            grants = grants.Union(AclGrants.Of(acl));
+        {
+            if (member is null || member.HasGroup(acl.Principal)) grants = grants.Union(AclGrants.Of(acl));
+        }
         return grants;
     }
 

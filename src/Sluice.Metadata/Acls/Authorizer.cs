@@ -14,29 +14,44 @@ public sealed class Authorizer(IEnumerable<KafkaPrincipal> superUsers, bool allo
     private const string SampleName = "hardcode";
 
     private readonly HashSet<KafkaPrincipal> _superUsers = [.. superUsers];
+    private readonly HashSet<KafkaPrincipal> _lowerSuperUsers = [.. superUsers.Select(UserAliases.ToLower)];
 
     public bool IsSuperUser(KafkaPrincipal principal) => _superUsers.Contains(principal);
 
+    /// <summary>A group never makes a super user.</summary>
+    internal bool IsSuperUser(KafkaPrincipal principal, UserAliases? aliases) =>
+        aliases?.Email is { } email ? _lowerSuperUsers.Contains(email) : IsSuperUser(principal);
+
     /// <summary>Returns what a user may do to a resource. Allocates nothing.</summary>
-    public AclGrants Decide(AclRules? acls, KafkaPrincipal principal, IPAddress address, AclResourceType type, string name)
+    public AclGrants Decide(AclRules? acls, KafkaPrincipal principal, IPAddress address, AclResourceType type, string name) =>
+        Decide(acls, principal, aliases: null, address, type, name);
+
+    /// <summary>The ACLs of the aliases count like the user's own, so a denial for any of them wins.</summary>
+    internal AclGrants Decide(
+        AclRules? acls, KafkaPrincipal principal, UserAliases? aliases, IPAddress address, AclResourceType type, string name)
     {
-        if (IsSuperUser(principal)) return AclGrants.Everything;
+        if (IsSuperUser(principal, aliases)) return AclGrants.Everything;
         if (acls is null) return default;
-        AclGrants grants = acls.Collect(principal, AclHost.Of(address), type, name);
+        AclGrants grants = acls.Collect(principal, aliases, AclHost.Of(address), type, name);
         return allowsUncovered && grants == default && !acls.Covers(type, name) ? AclGrants.Everything : grants;
     }
 
     /// <summary>True if the user may do this to at least one resource of the type, which need not exist (KIP-679).</summary>
-    public bool AllowsAny(AclRules? acls, KafkaPrincipal principal, IPAddress address, AclOperation operation, AclResourceType type)
+    public bool AllowsAny(AclRules? acls, KafkaPrincipal principal, IPAddress address, AclOperation operation, AclResourceType type) =>
+        AllowsAny(acls, principal, aliases: null, address, operation, type);
+
+    internal bool AllowsAny(
+        AclRules? acls, KafkaPrincipal principal, UserAliases? aliases, IPAddress address, AclOperation operation, AclResourceType type)
     {
-        if (Decide(acls, principal, address, type, SampleName).Allows(operation)) return true;
+        if (Decide(acls, principal, aliases, address, type, SampleName).Allows(operation)) return true;
         var host = AclHost.Of(address);
-        return acls is not null && acls.For(principal, host).Any(acl =>
+        return acls is not null && acls.For(principal, aliases, host).Any(acl =>
         {
             if (acl.ResourceType != (sbyte)type || !AclGrants.Of(acl).Allows(operation)) return false;
             bool isPrefix = acl.PatternType == (sbyte)AclPatternType.Prefixed;
             bool isWildcard = !isPrefix && acl.ResourceName == AclNames.Wildcard;
-            return acls.Collect(principal, host, type, isWildcard ? "" : acl.ResourceName, isPrefix || isWildcard).Allows(operation);
+            string name = isWildcard ? "" : acl.ResourceName;
+            return acls.Collect(principal, aliases, host, type, name, isPrefix || isWildcard).Allows(operation);
         });
     }
 }

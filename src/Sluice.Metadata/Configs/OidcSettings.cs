@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Sluice.Metadata.Acls;
 
 namespace Sluice.Metadata.Configs;
 
@@ -13,13 +14,16 @@ internal sealed class OidcSettings
     public const string ClientSecretName = "sluice.console.oidc.client.secret";
     public const string UserClaimName = "sluice.console.oidc.user.claim";
     public const string UserPrefixName = "sluice.console.oidc.user.prefix";
+    public const string GroupsClaimName = "sluice.console.oidc.groups.claim";
     public const string UsersName = "sluice.console.oidc.users";
     public const string ScopesName = "sluice.console.oidc.scopes";
     public const string CaLocationName = "sluice.console.oidc.ca.location";
+    public const string DefaultPrefix = "oidc/";
 
     /// <summary>How far the provider's clock may differ from ours.</summary>
     public const int ClockSkewMs = 30_000;
 
+    private const string GoogleHost = "accounts.google.com";
     private const int MaxNameLength = 255;
     private const StringSplitOptions Items = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
@@ -34,6 +38,8 @@ internal sealed class OidcSettings
 
     public required string UserPrefix { get; init; }
 
+    public GroupClaims Groups { get; init; } = GroupClaims.None;
+
     /// <summary>Who may log in. Empty means everybody.</summary>
     public required string[] Users { get; init; }
 
@@ -41,6 +47,11 @@ internal sealed class OidcSettings
     public required string[] Scopes { get; init; }
 
     public string? CaLocation { get; init; }
+
+    public bool IsGoogle => Issuer == $"https://{GoogleHost}";
+
+    /// <summary>What a token may have as its issuer. Google also writes its name without the scheme.</summary>
+    public string[] IssuerNames => IsGoogle ? [Issuer, GoogleHost] : [Issuer];
 
     public string DiscoveryUrl => $"{Issuer.TrimEnd('/')}/.well-known/openid-configuration";
 
@@ -61,13 +72,15 @@ internal sealed class OidcSettings
         string[] users = Text(UsersName)?.Split(',', Items) ?? [];
         if (users.FirstOrDefault(HasMisplacedWildcard) is { } pattern)
             return Refuse(UsersName, $"has \"{pattern}\". Write a whole name, *@DOMAIN or *.");
+        if (GroupClaims.Parse(Text(GroupsClaimName)) is not { } groups) return Refuse(GroupsClaimName, GroupClaims.SyntaxAdvice);
         return new OidcSettings
         {
             Issuer = issuer,
             ClientId = clientId,
             ClientSecret = Text(ClientSecretName),
             UserClaim = Text(UserClaimName) ?? "email",
-            UserPrefix = find(UserPrefixName)?.Trim() ?? "oidc/",
+            UserPrefix = find(UserPrefixName)?.Trim() ?? DefaultPrefix,
+            Groups = groups,
             Users = users,
             Scopes = Text(ScopesName)?.Replace(' ', ',').Split(',', Items) ?? [],
             CaLocation = Text(CaLocationName),
@@ -96,6 +109,19 @@ internal sealed class OidcSettings
         return refusal is null;
     }
 
+    /// <summary>True if a user is named by an email address, whose case doesn't count. A subject is opaque even with an @.</summary>
+    public bool IsEmail(string user) =>
+        UserClaim != "sub" && user.StartsWith(UserPrefix, StringComparison.Ordinal) && user.AsSpan(UserPrefix.Length).Contains('@');
+
+    /// <summary>Says what to do about a discovery document with another issuer. Entra ID has one for all tenants together.</summary>
+    public static string AdviseOnIssuer(string? named) => named?.Contains("{tenantid}", StringComparison.Ordinal) == true
+        ? "Set that as the issuer, with the id of your tenant in place of {tenantid}."
+        : "Set exactly that as the issuer.";
+
+    /// <summary>Anybody can open a private Google account with a company's address, and keeps it after leaving the company.</summary>
+    private static bool FitsHostedDomain(string pattern, string? hostedDomain) => pattern is not ['*', '@', .. var domain]
+        || domain.Equals(hostedDomain ?? "gmail.com", StringComparison.OrdinalIgnoreCase);
+
     private static bool HasMisplacedWildcard(string pattern) =>
         pattern is ['*', '@', .. var domain] ? domain.Contains('*') : pattern != "*" && pattern.Contains('*');
 
@@ -117,8 +143,14 @@ internal sealed class OidcSettings
         if (name.Length > MaxNameLength || name.Any(char.IsControl)) return $"The claim {UserClaim} cannot be the name of a user.";
         if (UserClaim == "email" && findClaim("email_verified") is not (null or true or "true"))
             return $"The provider has not verified the address {name}. Verify it there.";
-        if (Users.Length > 0 && !Users.Any(pattern => Matches(pattern, name)))
-            return $"{name} may not log in. An administrator can allow it in {UsersName}.";
+        if (Users.Length == 0) return null;
+        string[] admitting = Array.FindAll(Users, pattern => Matches(pattern, name));
+        if (admitting.Length == 0) return $"{name} may not log in. An administrator can allow it in {UsersName}.";
+        if (IsGoogle && !admitting.Any(pattern => FitsHostedDomain(pattern, findClaim("hd") as string)))
+        {
+            return $"{name} may not log in, because this Google account is not managed by that domain (hd). "
+                + $"Use your work account, or have the whole address added to {UsersName}.";
+        }
         return null;
     }
 }

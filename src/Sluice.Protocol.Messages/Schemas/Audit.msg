@@ -17,6 +17,7 @@ data AuditRecord v0 flexible v0+
     Name    string
     Before  string?  =null
     After   string?  =null
+  GrantedBy       []string  v0+ tag0  # the user's groups whose ACLs have allowed it
 
 data AuditPage v0 flexible v0+
   Entries         []Entry

@@ -16,6 +16,7 @@ internal static partial class AuditLogMessages
         int more = Math.Max(0, record.Changes.Count - MaxChangesInLine) + record.OmittedChanges;
         if (more > 0) changes += $", and {more} more";
         if (record.IsUncertain) changes += " (outcome unknown)";
+        if (record.GrantedBy.Count > 0) changes += $" (through {string.Join(", ", record.GrantedBy.Select(static one => Quote(one)))})";
         (string resource, string user, string clientId) = (Quote(record.Resource), Quote(record.User), Quote(record.ClientId));
         WriteEntry(log, record.Action, resource, user, record.Address, clientId, changes);
 

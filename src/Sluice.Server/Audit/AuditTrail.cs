@@ -3,7 +3,7 @@ using Sluice.Base;
 using Sluice.Metadata.Audit;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
-using Sluice.Server.Network;
+using Sluice.Server.Network.Authorization;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 
@@ -55,8 +55,8 @@ internal sealed class AuditTrail
     }
 
     /// <summary>Returns null for an API whose changes are not administrative, such as the heartbeat of a broker.</summary>
-    public Auditor? AuditorOf(ApiKey api, Caller caller, string? clientId) =>
-        AuditedApis.Contains(api) ? new Auditor(this, caller, clientId ?? "") : null;
+    public Auditor? AuditorOf(ApiKey api, in Access access, string? clientId) =>
+        AuditedApis.Contains(api) ? new Auditor(this, access, clientId ?? "") : null;
 
     public void Record(Auditor sender, AuditEvent change, bool isUncertain)
     {
@@ -65,8 +65,9 @@ internal sealed class AuditTrail
         // An undo of offsets relies on the order of entries from different nodes, so a wrong clock must not stamp one.
         long agreedMs = _seams.Standing.AgreedTimeMs(Clock.Now(_seams.Scheduler.Time), Clock.NowMs(_seams.Scheduler.Time));
         (record.NodeId, record.TimeMs, record.IsUncertain) = (_nodeId, agreedMs, isUncertain);
-        record.User = StoredAuditEntry.Clip(sender.Caller.Principal.ToString());
-        record.Address = sender.Caller.Address.ToString();
+        record.User = StoredAuditEntry.Clip(sender.Access.Caller.Principal.ToString());
+        record.Address = sender.Access.Caller.Address.ToString();
+        record.GrantedBy = GrantingGroups.Find(sender.Access, change);
         record.ClientId = StoredAuditEntry.Clip(sender.ClientId);
         lock (_gate)
         {

@@ -1,10 +1,10 @@
 using Sluice.Metadata.Audit;
-using Sluice.Server.Network;
+using Sluice.Server.Network.Authorization;
 
 namespace Sluice.Server.Audit;
 
 /// <summary>Records changes in the name of one request's sender. Any lane may use it, also after the request is completed.</summary>
-internal sealed record Auditor(AuditTrail Trail, Caller Caller, string ClientId)
+internal sealed record Auditor(AuditTrail Trail, Access Access, string ClientId)
 {
     /// <param name="change">What has changed.</param>
     /// <param name="isUncertain">True if it was decided, but this node will not learn whether it is committed.</param>

@@ -81,7 +81,7 @@ internal sealed class StreamsGroupHeartbeatHandler(GroupCoordinator coordinator,
         List<string> failures = [];
         foreach (CreateTopicsRequestTopic topic in topics)
         {
-            if (creation.Create(topic, access.IsChecked ? access.Caller : null) is { } reason) failures.Add($"{topic.Name} ({reason})");
+            if (creation.Create(topic, access.IsChecked ? access : null) is { } reason) failures.Add($"{topic.Name} ({reason})");
         }
         string more = failures.Count > MaxReportedFailures ? $" and {failures.Count - MaxReportedFailures} more" : "";
         return failures.Count == 0 ? "" : $"; Creation failed: {string.Join(", ", failures.Take(MaxReportedFailures))}{more}.";

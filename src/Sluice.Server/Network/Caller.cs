@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Sluice.Metadata.Acls;
 
 namespace Sluice.Server.Network;
 
@@ -7,7 +8,8 @@ namespace Sluice.Server.Network;
 /// <param name="Principal">The user.</param>
 /// <param name="Address">The address from which the user has connected.</param>
 /// <param name="UsesDelegationToken">True if the user has logged in with a delegation token.</param>
-internal sealed record Caller(KafkaPrincipal Principal, IPAddress Address, bool UsesDelegationToken = false)
+/// <param name="Aliases">What else ACLs may call the user, such as the groups in an OAuth token.</param>
+internal sealed record Caller(KafkaPrincipal Principal, IPAddress Address, bool UsesDelegationToken = false, UserAliases? Aliases = null)
 {
     /// <summary>Delegation tokens need a login. One by a token doesn't count, or a stolen token could be replaced forever.</summary>
     public bool MayManageTokens => !UsesDelegationToken && Principal != KafkaPrincipal.Anonymous;

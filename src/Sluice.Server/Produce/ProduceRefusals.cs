@@ -157,7 +157,7 @@ internal static class ProduceRefusals
     {
         if (!operation.IsTransactional || view.Authorizer is null) return operation.IsTransactional;
         ReadOnlySpan<byte> id = operation.Context.Frame.Span.Slice(operation.TransactionalId.Start, operation.TransactionalId.Length);
-        return view.AccessOf(operation.Context).AllowsTransaction(Encoding.UTF8.GetString(id));
+        return operation.AllowedTopics.AllowsTransaction(view.AccessOf(operation.Context), Encoding.UTF8.GetString(id));
     }
 
     private static string? UnknownMagic(ReadOnlySpan<byte> records) =>

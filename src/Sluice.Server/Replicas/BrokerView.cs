@@ -92,7 +92,7 @@ internal sealed record BrokerView
     public AuditTrail? Audit { get; init; }
 
     /// <summary>Returns what records the changes of a request, or null.</summary>
-    public Auditor? AuditorOf(RequestContext context) => Audit?.AuditorOf(context.ApiKey, context.Connection.Caller, context.ClientId);
+    public Auditor? AuditorOf(RequestContext context) => Audit?.AuditorOf(context.ApiKey, AccessOf(context), context.ClientId);
 
     /// <summary>Returns what the sender of a request may do.</summary>
     public Access AccessOf(RequestContext context) => AccessOf(context, context.Connection.Caller, context.ApiKey);

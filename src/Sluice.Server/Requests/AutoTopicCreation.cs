@@ -6,6 +6,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
+using Sluice.Server.Network.Authorization;
 using Sluice.Server.Quorum;
 using Sluice.Server.Quorum.Controllers;
 using Sluice.Server.Settings;
@@ -28,7 +29,7 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
     /// <summary>Begins to create a topic with the cluster's defaults. Nobody is told when it exists.</summary>
     /// <param name="topic">The name of the topic.</param>
     /// <param name="client">In whose name the controller is asked, so that the broker itself needs no permission to create topics.</param>
-    public void Create(string topic, Caller? client = null)
+    public void Create(string topic, Access? client = null)
     {
         TopicShape shape = _defaults.ShapeOf(topic);
         var request = new CreateTopicsRequestTopic
@@ -42,7 +43,7 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
     }
 
     /// <summary>Begins to create a topic. Returns why the controller refused it the last time, or null.</summary>
-    public string? Create(CreateTopicsRequestTopic topic, Caller? client)
+    public string? Create(CreateTopicsRequestTopic topic, Access? client)
     {
         string? refusal;
         lock (_gate)
@@ -93,7 +94,7 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
     [LoggerMessage(2, LogLevel.Warning, "The topic {Topic} can't be created, so clients find no coordinator: {Reason}")]
     private static partial void NotCreated(ILogger log, string topic, string reason);
 
-    private sealed class Creation(AutoTopicCreation owner, CreateTopicsRequestTopic topic, Caller? client)
+    private sealed class Creation(AutoTopicCreation owner, CreateTopicsRequestTopic topic, Access? client)
         : NodeRequest<CreateTopicsRequest, CreateTopicsResponse>(ApiKey.CreateTopics)
     {
         private const short Version = 7;
@@ -102,7 +103,7 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
         {
             if (client is null) return base.CreateRequest(onDone);
             var header = new RequestHeader { RequestApiKey = (short)ApiKey.CreateTopics, RequestApiVersion = Version };
-            return Envelopes.CreateRequest<CreateTopicsResponse>(client, header, Create(), (response, error) =>
+            return Envelopes.CreateRequest<CreateTopicsResponse>(client.Value.Caller, header, Create(), (response, error) =>
             {
                 if (response is not null) SetResponse(response);
                 onDone(error);
@@ -113,7 +114,7 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
 
         protected override ControllerResult<CreateTopicsResponse> Decide(ControllerTurn turn, CreateTopicsRequest request)
         {
-            if (client is not null) turn.AuditAs(ApiKey.CreateTopics, client, clientId: null);
+            if (client is not null) turn.AuditAs(ApiKey.CreateTopics, client.Value, clientId: null);
             return turn.Controller.Topics.Create(request, turn.Random);
         }
 

@@ -138,7 +138,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
         {
             if (turn.Now >= deadline) return new([], handler.Refuse(request, ErrorCode.RequestTimedOut));
             turn.IsDirect = !IsForwarding;
-            turn.AuditAs(handler.Key, access.Caller, context.ClientId);
+            turn.AuditAs(handler.Key, access, context.ClientId);
             return handler.Decide(turn, access, request, context.ApiVersion, _mutations, ref complete);
         }
 
@@ -184,7 +184,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     {
         public override ControllerResult<TResponse> Decide(ControllerTurn turn)
         {
-            turn.AuditAs(handler.Key, forwarded.Access.Caller, forwarded.Header.ClientId);
+            turn.AuditAs(handler.Key, forwarded.Access, forwarded.Header.ClientId);
             return turn.Now >= forwarded.Envelope.ReceivedAt.PlusMs(handler.TimeoutMs(request))
                 ? new([], handler.Refuse(request, ErrorCode.RequestTimedOut))
                 : handler.Decide(turn, forwarded.Access, request, forwarded.Version, forwarded.Mutations, ref complete);

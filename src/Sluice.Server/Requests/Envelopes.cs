@@ -1,4 +1,5 @@
 using System.Net;
+using Sluice.Metadata.Acls;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
@@ -8,7 +9,8 @@ namespace Sluice.Server.Requests;
 
 /// <summary>
 /// Writes and reads the requests of clients that brokers forward to the controller, and their responses (KIP-590). An Envelope also says
-/// who the client is.
+/// who the client is. Controllers of Kafka and of older releases skip the client's groups, and so refuse what only a group allows. What a
+/// group is denied never reaches them, because the broker checks first.
 /// </summary>
 internal static class Envelopes
 {
@@ -60,7 +62,9 @@ internal static class Envelopes
         if (reader.ReadInt16() != PrincipalVersion) return null;
         var principal = new DefaultPrincipalData();
         principal.Read(ref reader, PrincipalVersion);
-        return new Caller(new(principal.Type, principal.Name), new IPAddress(envelope.ClientHostAddress), principal.TokenAuthenticated);
+        var user = new KafkaPrincipal(principal.Type, principal.Name);
+        var aliases = UserAliases.Create(user, principal.Groups, principal.IsEmail);
+        return new Caller(user, new IPAddress(envelope.ClientHostAddress), principal.TokenAuthenticated, aliases);
     }
 
     /// <summary>Writes the response to a forwarded request.</summary>
@@ -90,6 +94,8 @@ internal static class Envelopes
             Type = client.Principal.Type,
             Name = client.Principal.Name,
             TokenAuthenticated = client.UsesDelegationToken,
+            Groups = [.. client.Aliases?.GroupNames ?? []],
+            IsEmail = client.Aliases?.Email is not null,
         }.Write(writer, PrincipalVersion);
         return writer.Written.ToArray();
     }

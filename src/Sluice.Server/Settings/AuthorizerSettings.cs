@@ -47,7 +47,9 @@ internal sealed record AuthorizerSettings(Authorizer Authorizer, LogLevel? Audit
         {
             if (KafkaPrincipal.TryParse(text) is { } user) users.Add(user);
             else settings.Report(SuperUsers, $"{SuperUsers} contains {text}, which has no type. Write User:{text}.");
-            if (KafkaPrincipal.TryParse(text) is { Type: not "User" } other)
+            if (UserAliases.IsGroup(text))
+                settings.Warn(SuperUsers, $"{SuperUsers} contains {text}, which matches nobody. Groups get their rights only from ACLs.");
+            else if (KafkaPrincipal.TryParse(text) is { Type: not "User" } other)
                 settings.Warn(SuperUsers, $"{SuperUsers} contains {text}, which matches nobody. Write User:{other.Name}.");
             if (text.Contains(",User:", StringComparison.Ordinal))
                 settings.Warn(SuperUsers, $"{SuperUsers} contains {text}, which counts as one user. Separate users by semicolons.");

@@ -14,6 +14,7 @@ internal static class AccessApi
         routes.Get("access", AccessJson.Default.AccessSummary, SummarizeAsync);
         routes.Get("acls", AccessJson.Default.PageAclRow, ListAsync);
         routes.Get("acls/check", AccessJson.Default.CheckResult, CheckAsync);
+        routes.Get("acls/principal", AccessJson.Default.PrincipalCheck, CheckPrincipalAsync);
         routes.Change("POST", "acls", AddAsync);
         routes.Change("DELETE", "acls", RemoveAsync);
         UsersApi.Map(routes);
@@ -51,9 +52,16 @@ internal static class AccessApi
             throw new ProblemException(400, "Name one type of resource, such as Topic, and one operation, such as Read.");
         }
         var asked = new Acl(call.Required("principal"), operation, type, call.Required("name")) { Host = call.Query("host") ?? "*" };
-        AclVerdict verdict = await AclVerdict.FindAsync(call.Admin, RequireEffect(asked), call.Cancellation);
-        return new CheckResult(verdict.IsAllowed, verdict.Reason, Array.ConvertAll(verdict.Deciding, AclRow.Of), verdict.DependsOnHost);
+
+        // The names from a directory contain commas.
+        string[] groups = call.Query("groups")?.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+        AclVerdict verdict = await AclVerdict.FindForMemberAsync(call.Admin, RequireEffect(asked), groups, call.Cancellation);
+        AclRow[] deciding = Array.ConvertAll(verdict.Deciding, AclRow.Of);
+        return new CheckResult(verdict.IsAllowed, verdict.Reason, deciding, verdict.DependsOnHost, verdict.Caveat);
     }
+
+    private static async Task<PrincipalCheck> CheckPrincipalAsync(Call call) =>
+        new((await AclPrincipals.FindUnmatchedAsync(call.Admin, [call.Required("name")], call.Cancellation)).Values.FirstOrDefault());
 
     private static async Task AddAsync(Call call)
     {

@@ -11,6 +11,7 @@ namespace Sluice.WebConsole.Access;
 [JsonSerializable(typeof(Page<AclRow>))]
 [JsonSerializable(typeof(AclRow[]))]
 [JsonSerializable(typeof(CheckResult))]
+[JsonSerializable(typeof(PrincipalCheck))]
 [JsonSerializable(typeof(Page<UserRow>))]
 [JsonSerializable(typeof(NewPassword))]
 [JsonSerializable(typeof(Page<QuotaRow>))]

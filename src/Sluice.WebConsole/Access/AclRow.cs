@@ -22,4 +22,7 @@ internal sealed record AclRow(
 internal sealed record AccessSummary(bool HasAuthorizer, Dictionary<string, AclOperation[]> Operations);
 
 /// <summary>Whether a user may do something, and which ACLs decide that.</summary>
-internal sealed record CheckResult(bool IsAllowed, string Reason, AclRow[] Deciding, bool DependsOnHost);
+internal sealed record CheckResult(bool IsAllowed, string Reason, AclRow[] Deciding, bool DependsOnHost, string? Caveat);
+
+/// <summary>Why a principal matches nobody, or null.</summary>
+internal sealed record PrincipalCheck(string? Warning);

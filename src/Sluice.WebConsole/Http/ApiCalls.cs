@@ -34,7 +34,7 @@ internal sealed class ApiCalls : IDisposable
     public async Task RunAsync(HttpContext context, Session session, string[] path)
     {
         Routes.Route route = _routes.Find(context.Request.Method, path);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, session.Ended);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, session.CallsEnded);
         IQueryCollection query = context.Request.Query;
         var call = new Call(session.User, name => query[name].FirstOrDefault(), _options, end.Token)
         {
@@ -72,7 +72,8 @@ internal sealed class ApiCalls : IDisposable
             await NewestConnections.KeepAsync(context.Features, async () =>
             {
                 using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync();
-                await new LiveSocket(socket, session.User, _routes, _options, _usage).RunAsync(session.Ended);
+                CancellationToken ended = session.CallsEnded;
+                await new LiveSocket(socket, session.User, _routes, _options, _usage).RunAsync(ended);
             });
         }
         finally

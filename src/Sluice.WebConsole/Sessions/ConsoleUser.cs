@@ -67,6 +67,9 @@ internal sealed class ConsoleUser : IAsyncDisposable
     /// <summary>The ID token with which the clients log in, or null without single sign-on.</summary>
     public OAuthToken? Token => _token;
 
+    /// <summary>The groups in that token, in order.</summary>
+    public string[] Groups { get; init; } = [];
+
     public KafkaClient Kafka { get; }
 
     public ClusterWatch Watch { get; }

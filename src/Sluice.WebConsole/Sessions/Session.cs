@@ -11,10 +11,12 @@ internal sealed class Session(ConsoleUser user, TimeProvider time)
 {
     private readonly CancellationTokenSource _end = new();
     private readonly long _start = time.GetTimestamp();
+    private volatile CancellationTokenSource _calls = new();
+    private volatile ConsoleUser _user = user;
     private long _lastUse = time.GetTimestamp();
     private int _sockets;
 
-    public ConsoleUser User => user;
+    public ConsoleUser User => _user;
 
     /// <summary>What the provider has granted, or null without single sign-on.</summary>
     public OidcGrant? Grant { get; init; }
@@ -24,13 +26,16 @@ internal sealed class Session(ConsoleUser user, TimeProvider time)
 
     public CancellationToken Ended => _end.Token;
 
+    /// <summary>Is cancelled when the session ends or gets another <see cref="User"/>. Read it before that.</summary>
+    public CancellationToken CallsEnded => _calls.Token;
+
     /// <summary>A session is not idle while one of its tabs has a socket.</summary>
     public TimeSpan IdleTime => Volatile.Read(ref _sockets) > 0 ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref _lastUse));
 
     public bool IsExpired => Token is not null
         && (HasLostLogin || IdleTime >= ConsoleLimits.SessionIdleTime || time.GetElapsedTime(_start) >= ConsoleLimits.SessionTime);
 
-    private bool HasLostLogin => user.IsRefused || Grant is { IsOver: true };
+    private bool HasLostLogin => _user.IsRefused || Grant is { IsOver: true };
 
     public bool HasToken(string token) =>
         CryptographicOperations.FixedTimeEquals(MemoryMarshal.AsBytes(token.AsSpan()), MemoryMarshal.AsBytes(Token.AsSpan()));
@@ -46,5 +51,18 @@ internal sealed class Session(ConsoleUser user, TimeProvider time)
     }
 
     /// <summary>Cancels the calls and closes the sockets, on other threads.</summary>
-    public void End() => _ = _end.CancelAsync();
+    public void End()
+    {
+        _ = _end.CancelAsync();
+        _ = _calls.CancelAsync();
+    }
+
+    /// <summary>Goes on with other clients. The tabs open their sockets again by themselves.</summary>
+    public void MoveTo(ConsoleUser successor)
+    {
+        CancellationTokenSource earlier = _calls;
+        _user = successor;
+        _calls = new CancellationTokenSource();
+        _ = earlier.CancelAsync();
+    }
 }

@@ -80,6 +80,7 @@ internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions, 
         {
             Oidc = _oidc?.Describe(),
             ByOidc = session?.Grant is not null,
+            Groups = session?.Grant is not null && options.Oidc!.Groups.Paths.Count > 0 ? session.User.Groups : null,
         };
         await context.Response.WriteAsJsonAsync(state, ConsoleJson.Default.State);
     }
@@ -120,5 +121,8 @@ internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions, 
         public OidcLogin.Offer? Oidc { get; init; }
 
         public bool ByOidc { get; init; }
+
+        /// <summary>Null if no claim is read for groups.</summary>
+        public string[]? Groups { get; init; }
     }
 }

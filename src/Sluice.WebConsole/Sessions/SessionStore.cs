@@ -119,14 +119,32 @@ internal sealed class SessionStore : IAsyncDisposable
     {
         try
         {
-            session.User.OfferToken(grant.Token.Bearer);
-            await grant.RunAsync(session.User.OfferToken, session.Ended);
+            OfferToken(session, grant.Token);
+            await grant.RunAsync(token => OfferToken(session, token), session.Ended);
         }
         catch (Exception failure)
         {
             ConsoleLog.CallFailed(_options.Log, failure);
         }
         End(session);
+    }
+
+    /// <summary>Open connections keep the groups of their login until its token expires. So other groups need new clients.</summary>
+    private void OfferToken(Session session, IdToken token)
+    {
+        lock (_lock)
+        {
+            ConsoleUser user = session.User;
+            if (!_sessions.Contains(session) || token.Bearer.ExpiresAt < user.Token!.ExpiresAt) return;
+            if (token.Groups.SequenceEqual(user.Groups))
+            {
+                user.OfferToken(token.Bearer);
+                return;
+            }
+            var successor = new ConsoleUser(_options, user.Name, token: token.Bearer) { Groups = token.Groups };
+            foreach (Session own in _sessions.FindAll(one => one.User == user)) own.MoveTo(successor);
+            Close(user);
+        }
     }
 
     private void Close(ConsoleUser user)

@@ -99,7 +99,7 @@ public sealed class AimTests(TerminalTests.OneNode node) : IClassFixture<Termina
 
     [Theory]
     [InlineData("acl deny user:alice read -t a", "hardly the name")]
-    [InlineData("acl deny Group:ops read -t a", "hardly the name")]
+    [InlineData("acl deny group:ops read -t a", "hardly the name")]
     [InlineData("acl deny alice,bob read -t a", "hardly the name")]
     [InlineData("acl grant app-* read -t a", "hardly the name")]
     [InlineData("acl grant CN=*.shop,O=Tea read -t a,b", "No topic can have")]

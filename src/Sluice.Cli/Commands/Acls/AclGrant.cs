@@ -25,6 +25,7 @@ internal sealed class AclGrant : FriendlyCommand
         [
             new("For a producer", $"sluice acl {Name} alice write --topic orders"),
             new("For a consumer", $"sluice acl {Name} bob read --topic orders --group billing"),
+            new("For all whose token has a group or role", $"sluice acl {Name} Group:devs read --topic orders"),
             new("For the clients of one network", $"sluice acl {Name} alice write --topic orders --host 10.1.0.0/16"),
             new("For all topics whose names begin with \"shop.\"", $"sluice acl {Name} carol create delete --topic shop. --prefix"),
         ];
@@ -37,6 +38,7 @@ internal sealed class AclGrant : FriendlyCommand
         if (await AclRangeSupport.FindProblemAsync(client.Admin, wanted) is { } problem) throw new CommandFailedException(problem);
         Acl[] added = [.. wanted.Except(await client.Admin.ListAclsAsync(new AclFilter { Principal = wanted[0].Principal }))];
         run.Print(AclText.ToTable(added));
+        foreach (string warning in (await AclPrincipals.FindUnmatchedAsync(client.Admin, [wanted[0].Principal])).Values) run.Warn(warning);
         await AclEffects.WarnOfDenialsAsync(run, client.Admin, wanted);
         if (added.Length == 0) return run.Finish("These ACLs exist already.");
         string count = HumanText.FormatCount(added.Length, "ACL");

@@ -10,7 +10,7 @@ internal sealed class AclOptions
 {
     private static readonly AclOperation[] Known = [.. Enum.GetValues<AclOperation>().Where(static one => one >= AclOperation.All)];
 
-    private readonly Argument<string?> _user = new("USER") { Description = "A name, '*' for all users, or a principal like User:alice." };
+    private readonly Argument<string?> _user = new("USER") { Description = "A name, '*' for all users, User:alice, or Group:devs." };
     private readonly Argument<string[]> _operations = new("OPERATION") { Description = $"One of {List(Known)}." };
     private readonly Option<bool> _cluster = new("--cluster") { Description = "The cluster itself." };
     private readonly Option<bool> _prefix = new("--prefix") { Description = "The names of the resources are beginnings of names." };
@@ -57,7 +57,8 @@ internal sealed class AclOptions
         if (run.Get(_cluster))
             resources.Add(new() { ResourceType = AclResourceType.Cluster, ResourceName = Acl.ClusterName, PatternType = pattern });
         if (resources.Count == 0) resources.Add(new() { PatternType = isPrefix ? AclPatternType.Prefixed : AclPatternType.Any });
-        string? principal = run.Get(_user) is { } user ? ToPrincipal(user) : null;
+        string? user = run.Get(_user);
+        string? principal = user is null || UserAliases.IsGroup(user) ? user : ToPrincipal(user);
         return
         [
             .. from resource in resources

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Sluice.Metadata.Acls;
 
 namespace Sluice.Cli.Commands.Acls;
 
@@ -10,10 +11,11 @@ internal static partial class AclSlips
     /// <summary>Checks the user and the host as they were typed. Any name is possible, so a whole principal is taken as it is.</summary>
     public static void Refuse(string user, string? host)
     {
-        if (!user.StartsWith("User:", StringComparison.Ordinal) && NoSingleUser().IsMatch(user))
+        bool isPrincipal = user.StartsWith("User:", StringComparison.Ordinal) || UserAliases.IsGroup(user);
+        if (!isPrincipal && NoSingleUser().IsMatch(user))
         {
-            throw CommandFailedException.Usage($"\"{user}\" is hardly the name of a user. ACLs know no lists, patterns or groups of users."
-                + $"\nName one user, or '*' for all. If this is the name, write User:{user}");
+            throw CommandFailedException.Usage($"\"{user}\" is hardly the name of a user. ACLs know no lists or patterns of users."
+                + $"\nName one user, a group as Group:NAME, or '*' for all. If this is the name, write User:{user}");
         }
         if (IPAddress.TryParse(host, out IPAddress? address) && address.AddressFamily == AddressFamily.InterNetwork && $"{address}" != host)
             throw CommandFailedException.Usage($"--host {host} would mean {address}. Write one whole address, without leading zeros.");

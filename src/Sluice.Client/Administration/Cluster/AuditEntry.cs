@@ -26,6 +26,9 @@ public sealed record AuditEntry(
     /// <summary>True if the node has decided the change, but has not learnt whether it was committed.</summary>
     public bool IsUncertain { get; init; }
 
+    /// <summary>The user's groups whose ACLs have allowed the change, such as <c>Group:devs</c>. At most ten are named.</summary>
+    public IReadOnlyList<string> GrantedBy { get; init; } = [];
+
     /// <summary>How many further changes were too many to record.</summary>
     public int OmittedChanges { get; init; }
 }

@@ -22,7 +22,7 @@ internal static class MetadataExport
     {
         bool isEncrypted = context.Listener.Security?.Tls is not null;
         ErrorCode error = Admit(isEncrypted, view.Authorizer?.Authorizer, view.Image.Security.Rules, context.Connection.Caller);
-        Auditor? auditor = view.Audit is { } trail ? new(trail, context.Connection.Caller, context.ClientId) : null;
+        Auditor? auditor = view.Audit is { } trail ? new(trail, view.AccessOf(context), context.ClientId) : null;
         if (error != ErrorCode.None) context.Respond(new DescribeClusterResponse { ErrorCode = (short)error });
         else if (!new PooledSteps(context, pool, Write(view, auditor)).TryBegin()) context.Close(CloseReason.TooManyWaiting);
     }
@@ -31,9 +31,9 @@ internal static class MetadataExport
     public static ErrorCode Admit(bool isEncrypted, Authorizer? authorizer, AclRules acls, Caller caller)
     {
         if (!isEncrypted || authorizer is null) return ErrorCode.SecurityDisabled;
-        if (authorizer.IsSuperUser(caller.Principal)) return ErrorCode.None;
+        if (authorizer.IsSuperUser(caller.Principal, caller.Aliases)) return ErrorCode.None;
         AclGrants grants = new Authorizer([], allowsUncovered: false)
-            .Decide(acls, caller.Principal, caller.Address, AclResourceType.Cluster, AclNames.Cluster);
+            .Decide(acls, caller.Principal, caller.Aliases, caller.Address, AclResourceType.Cluster, AclNames.Cluster);
         return grants.Allows(AclOperation.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed;
     }
 

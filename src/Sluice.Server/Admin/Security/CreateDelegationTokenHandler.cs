@@ -18,8 +18,8 @@ internal sealed class CreateDelegationTokenHandler(MetadataDriver driver)
         KafkaPrincipal requester = access.Caller.Principal;
         KafkaPrincipal owner = DelegationTokenDecisions.OwnerOf(request, requester);
         if (!access.Caller.MayManageTokens) return Refuse(owner, requester, ErrorCode.DelegationTokenRequestNotAllowed);
-        if (owner != requester && !access.Allows(AclResourceType.User, owner.ToString()))
-            return Refuse(owner, requester, ErrorCode.DelegationTokenAuthorizationFailed);
+        bool isAllowed = owner == requester ? access.AllowsOwnDelegationToken() : access.Allows(AclResourceType.User, owner.ToString());
+        if (!isAllowed) return Refuse(owner, requester, ErrorCode.DelegationTokenAuthorizationFailed);
         bool hasWrongType = owner.Type.Length == 0 || request.Renewers.Exists(static renewer => renewer.PrincipalType != "User");
         return hasWrongType ? Refuse(owner, requester, ErrorCode.InvalidPrincipalType) : null;
     }

@@ -141,7 +141,7 @@ internal sealed class MetadataHandler(AutoTopicCreation creation, BlockingPool p
             : ErrorCode.InvalidTopicException;
         if (error == ErrorCode.UnknownTopicOrPartition && canCreate-- > 0)
         {
-            creation.Create(name, access.IsChecked ? access.Caller : null);
+            creation.Create(name, access.IsChecked ? access : null);
             if (ExpectsZooKeeper(version)) error = ErrorCode.LeaderNotAvailable;
         }
         return new() { ErrorCode = (short)error, Name = name, IsInternal = TopicNames.IsInternal(name) };

@@ -93,6 +93,7 @@ internal sealed class ActivityTable(MemoryAccount memory) : LaneTimer
 
     private SeenClient? FindOrAddClient(Lane lane, Caller caller, string? clientId)
     {
+        if (caller.Aliases is not null) caller = caller with { Aliases = null }; // With other groups, it is still the same client.
         if (_clients.TryGetValue((caller, clientId), out SeenClient? client)) return client;
         int clientIds = _clientIdCounts.GetValueOrDefault(caller);
         if (clientId is not null && clientIds >= MaxClientIdsOfCaller) return FindOrAddClient(lane, caller, clientId: null);

@@ -211,7 +211,7 @@ internal sealed class ClientLogin : IDisposable
     private void OnLoggedIn()
     {
         if (_sasl?.Identity is { } user)
-            _connection.Caller = new Caller(user.Principal, _connection.ClientAddress, user.UsesDelegationToken);
+            _connection.Caller = new Caller(user.Principal, _connection.ClientAddress, user.UsesDelegationToken, _sasl.Aliases);
         Count(_pending is null ? LoginOutcome.Renewed : LoginOutcome.Accepted);
         if (_sasl is not { CanRenew: true }) Count(LoginOutcome.AcceptedWithoutRenewal);
         _security.Known.OnLoggedIn(_connection.ClientAddress);

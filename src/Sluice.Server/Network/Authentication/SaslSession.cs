@@ -1,8 +1,10 @@
 using Sluice.Base;
+using Sluice.Metadata.Acls;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 using Sluice.Security.Sasl;
+using Sluice.Server.Network.Authentication.OAuth;
 using Sluice.Server.Runtime;
 
 namespace Sluice.Server.Network.Authentication;
@@ -38,6 +40,9 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
 
     /// <summary>Who has logged in, or null before the first login.</summary>
     public SaslIdentity? Identity { get; private set; }
+
+    /// <summary>Those of the latest login, because a new token may have other groups.</summary>
+    public UserAliases? Aliases { get; private set; }
 
     /// <summary>Whose password the client tries in its latest login, or null. That user may not exist.</summary>
     public string? ClaimedUser { get; private set; }
@@ -202,6 +207,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
         long? lifetimeMs = _chosen!.MaxSessionMs > 0 ? _chosen.MaxSessionMs : null;
         if (identity.ExpiresAtMs is { } endMs) lifetimeMs = Math.Min(Math.Max(endMs, nowMs) - nowMs, lifetimeMs ?? long.MaxValue);
         (Identity, _stage, _end) = (identity, Stage.Open, now.PlusMs(lifetimeMs ?? long.MaxValue));
+        Aliases = OAuthMechanism.AliasesOf(_server);
         Dispose();
 
         // Kerberos has no last message of the server, and clients that send bare tokens don't expect an empty one.

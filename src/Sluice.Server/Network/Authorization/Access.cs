@@ -28,6 +28,8 @@ internal readonly struct Access
 
     public ApiKey Api { get; }
 
+    public Need[] Needs => _needs;
+
     /// <summary>Null without an authorizer, and while a controller has not loaded them.</summary>
     public AclRules? Acls { get; init; }
 
@@ -44,11 +46,14 @@ internal readonly struct Access
 
     public bool IsQuiet { get; private init; }
 
+    private bool DependsOnAliases =>
+        Caller.Aliases is not null && Acls is not null && _node?.Authorizer.IsSuperUser(Caller.Principal, Caller.Aliases) == false;
+
     /// <summary>Returns why the request must not reach its handler, or no error. A request for one group passes its id.</summary>
     public ErrorCode Admit(string? group)
     {
         if (_node is null || _needs.Length == 0) return ErrorCode.None;
-        if (Acls is null && !_node.Authorizer.IsSuperUser(Caller.Principal))
+        if (Acls is null && !_node.Authorizer.IsSuperUser(Caller.Principal, Caller.Aliases))
         {
             _node.Audit.OnTooEarly(this);
             return ErrorCode.NotController; // the sender asks again, while a refusal would be final
@@ -78,7 +83,7 @@ internal readonly struct Access
 
     /// <summary>True if <see cref="AllowsTopic"/> is true for any name.</summary>
     public bool AllowsAnyTopic() => _node is null || (Find(NeedScope.Each, AclResourceType.Topic) is { } operation
-        && _node.Authorizer.AllowsAny(Acls, Caller.Principal, Caller.Address, operation, AclResourceType.Topic));
+        && _node.Authorizer.AllowsAny(Acls, Caller.Principal, Caller.Aliases, Caller.Address, operation, AclResourceType.Topic));
 
     /// <summary>Returns why the caller may not describe or change the settings of a resource, or no error.</summary>
     public ErrorCode CheckSettings(sbyte resourceType, string name)
@@ -116,7 +121,24 @@ internal readonly struct Access
 
     /// <summary>Returns all that the caller may do with a resource, whatever the API needs.</summary>
     public AclGrants Decide(AclResourceType type, string name) =>
-        _node?.Authorizer.Decide(Acls, Caller.Principal, Caller.Address, type, name) ?? AclGrants.Everything;
+        _node?.Authorizer.Decide(Acls, Caller.Principal, Caller.Aliases, Caller.Address, type, name) ?? AclGrants.Everything;
+
+    /// <summary>Returns the caller's groups whose ACLs have allowed an operation, or have denied it, such as <c>Group:devs</c>.</summary>
+    public IEnumerable<string> FindGroups(AclOperation operation, AclResourceType type, string name, bool allowing)
+    {
+        if (!DependsOnAliases || Decide(type, name).Allows(operation) != allowing) return [];
+        return Acls!.CollectByGroup(Caller.Aliases!, AclHost.Of(Caller.Address), type, name)
+            .Where(one => allowing ? one.Grants.Allows(operation) : one.Grants.Denies(operation))
+            .Select(static one => one.Group).Distinct().Order(StringComparer.Ordinal);
+    }
+
+    /// <summary>A delegation token has no aliases, so it would free its owner from what is denied to them. Logs a refusal.</summary>
+    public bool AllowsOwnDelegationToken()
+    {
+        if (!DependsOnAliases || Acls!.FindDenialByAlias(Caller.Principal, Caller.Aliases!) is not { } denial) return true;
+        _node!.Audit.OnTokenRefused(this, denial.Principal);
+        return false;
+    }
 
     /// <summary>What the row doesn't mention is not allowed.</summary>
     private bool Has(NeedScope scope, NeedScope standIn, AclResourceType type, string name)
@@ -124,7 +146,7 @@ internal readonly struct Access
         if (Find(scope, type) is not { } operation) return false;
         if (Find(standIn, AclResourceType.Cluster) is not { } broad || !Decide(AclResourceType.Cluster, AclNames.Cluster).Allows(broad))
             return IsAllowed(operation, type, name);
-        _node!.Audit.OnDecided(this, operation, type, name, AclGrants.Everything);
+        _node!.Audit.OnDecided(this, operation, type, name, AclGrants.Everything, onCluster: broad);
         return true;
     }
 

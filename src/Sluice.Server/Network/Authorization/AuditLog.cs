@@ -21,7 +21,9 @@ internal sealed partial class AuditLog(NodeLogger log)
 
     public bool LogsAllowed => log.IsEnabled(LogLevel.Debug);
 
-    public void OnDecided(in Access access, AclOperation operation, AclResourceType type, string name, AclGrants grants)
+    /// <summary><paramref name="onCluster"/> is the permission on the cluster that has stood in for the one on the resource.</summary>
+    public void OnDecided(
+        in Access access, AclOperation operation, AclResourceType type, string name, AclGrants grants, AclOperation? onCluster = null)
     {
         bool isAllowed = grants.Allows(operation);
         (LogLevel level, LogLimit limit) = access.IsQuiet ? (LogLevel.Trace, _quiet)
@@ -30,8 +32,21 @@ internal sealed partial class AuditLog(NodeLogger log)
         if (!log.IsEnabled(level) || !limit.TryTake(access.ReceivedAt, out long leftOut)) return;
         if (leftOut > 0) LeftOut(log, leftOut, LinesPerSecond);
         string reason = isAllowed ? "" : grants.Denies(operation) ? " An ACL denies it." : " No ACL allows it.";
+        IEnumerable<string> groups = onCluster is { } broad
+            ? access.FindGroups(broad, AclResourceType.Cluster, AclNames.Cluster, isAllowed)
+            : access.FindGroups(operation, type, name, isAllowed);
+        if (groups.FirstOrDefault() is { } group) reason = $" An ACL for {Quote(group)} {(isAllowed ? "allows" : "denies")} it.";
         (string caller, string resource) = (Describe(access), $"{type} {Quote(name)}");
         Decided(log, level, isAllowed ? "Allowed" : "Denied", operation, resource, caller, access.Api, reason);
+    }
+
+    public void OnTokenRefused(in Access access, string deniedAlias)
+    {
+        if (!log.IsEnabled(LogLevel.Information) || !_denied.TryTake(access.ReceivedAt, out long leftOut)) return;
+        if (leftOut > 0) LeftOut(log, leftOut, LinesPerSecond);
+        (string caller, string resource) = (Describe(access), $"User {Quote(access.Caller.Principal.ToString())}");
+        string reason = $" A delegation token would escape the ACLs that deny something to {Quote(deniedAlias)}.";
+        Decided(log, LogLevel.Information, "Denied", AclOperation.CreateTokens, resource, caller, access.Api, reason);
     }
 
     /// <summary>Somebody who is no super user has come before the ACLs were loaded.</summary>

@@ -9,7 +9,6 @@ using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Raft;
 using Sluice.Server.Audit;
-using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
 
 namespace Sluice.Server.Quorum.Controllers;
@@ -108,7 +107,8 @@ internal sealed class ControllerTurn
     }
 
     /// <summary>Names the client that the audit log shows for this decision.</summary>
-    public void AuditAs(ApiKey api, Caller caller, string? clientId) => _sender = (api, _audit?.AuditorOf(api, caller, clientId));
+    public void AuditAs(ApiKey api, in Access access, string? clientId) =>
+        _sender = (api, _audit?.AuditorOf(api, access with { Acls = Controller.Image.Security.Rules }, clientId));
 
     /// <summary>Describes a decision before the controller accepts it. Returns the value for <see cref="ControllerWork.Audit"/>.</summary>
     internal Action<bool>? PrepareAudit(IReadOnlyList<MetadataRecord> records, MetadataImage next, short? kraftVersion)

@@ -4,4 +4,5 @@ namespace Sluice.WebConsole.Sessions.Oidc;
 /// <param name="User">The name that the cluster gives the person.</param>
 /// <param name="Subject">The provider's id of the person.</param>
 /// <param name="Bearer">The token, as clients send it.</param>
-internal sealed record IdToken(string User, string Subject, OAuthToken Bearer);
+/// <param name="Groups">The person's groups, in order.</param>
+internal sealed record IdToken(string User, string Subject, OAuthToken Bearer, string[] Groups);

@@ -25,7 +25,9 @@ internal sealed class IdTokenValidator(OidcSettings settings, OidcProvider provi
         var token = (JsonWebToken)result.SecurityToken;
         if (nonce is not null && FindClaim("nonce") as string != nonce) throw Invalid("Its nonce belongs to another login.");
         if (!settings.TryNameUser(FindClaim, out string? user, out string? refusal)) throw new OidcException(refusal) { IsRefusal = true };
-        return new IdToken(user, token.Subject, new OAuthToken(text, new DateTimeOffset(token.ValidTo, TimeSpan.Zero)));
+        if (!settings.Groups.TryRead(token.EncodedPayload, out string[] groups, out refusal))
+            throw new OidcException(refusal) { IsRefusal = true };
+        return new IdToken(user, token.Subject, new OAuthToken(text, new DateTimeOffset(token.ValidTo, TimeSpan.Zero)), groups);
 
         object? FindClaim(string name) => token.TryGetPayloadValue(name, out object? value) ? value : null;
     }
@@ -48,7 +50,7 @@ internal sealed class IdTokenValidator(OidcSettings settings, OidcProvider provi
     private async Task<TokenValidationResult> CheckAsync(string text, bool refreshKeys) =>
         await _handler.ValidateTokenAsync(text, new TokenValidationParameters
         {
-            ValidIssuer = settings.Issuer,
+            ValidIssuers = settings.IssuerNames,
             ValidAudience = settings.ClientId,
             IgnoreTrailingSlashWhenValidatingAudience = false,
             ValidAlgorithms = Algorithms,

@@ -26,7 +26,7 @@ internal sealed class OidcGrant(
     public void OnLoggedOut() => _isLoggedOut = true;
 
     /// <summary>Passes each new token on, until the grant is over or the session has ended.</summary>
-    public async Task RunAsync(Action<OAuthToken> onRenewed, CancellationToken ended)
+    public async Task RunAsync(Action<IdToken> onRenewed, CancellationToken ended)
     {
         while (!IsOver)
         {
@@ -35,7 +35,7 @@ internal sealed class OidcGrant(
             await Task.Delay(pause, options.Time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (ended.IsCancellationRequested) break;
             await RenewAsync();
-            onRenewed(_token.Bearer);
+            onRenewed(_token);
         }
         if (_isLoggedOut) await RevokeAsync();
     }

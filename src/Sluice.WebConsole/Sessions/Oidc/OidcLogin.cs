@@ -57,8 +57,7 @@ internal sealed class OidcLogin : IDisposable
         CancellationToken aborted = context.RequestAborted;
         Callback? callback = await JsonSerializer.DeserializeAsync(context.Request.Body, ConsoleJson.Default.Callback, aborted);
         (string nonce, string verifier) = TakeCookie(context, callback?.State);
-        if (string.IsNullOrWhiteSpace(callback?.Code))
-            throw new OidcException($"The provider has not logged you in: {callback?.Error ?? "it sent no code."}") { IsRefusal = true };
+        if (string.IsNullOrWhiteSpace(callback?.Code)) throw RefusedByProvider(callback?.Error ?? "it sent no code.");
         if (!_running.TryTake()) throw new ProblemException(429, "Too many people are logging in. Try again.");
         try
         {
@@ -73,6 +72,14 @@ internal sealed class OidcLogin : IDisposable
     }
 
     public void Dispose() => _provider.Dispose();
+
+    private static OidcException RefusedByProvider(string error)
+    {
+        bool isAboutScopes = error.Contains("scope", StringComparison.OrdinalIgnoreCase)
+            || error.Contains("offline", StringComparison.OrdinalIgnoreCase) || error == "not_allowed";
+        if (isAboutScopes) error = $"{error.TrimEnd('.')}. {OidcProvider.ScopesAdvice}";
+        return new OidcException($"The provider has not logged you in: {error}") { IsRefusal = true };
+    }
 
     private static OidcException RefusedByCluster() => new("The provider has logged you in, but the cluster refuses its token. "
         + $"Each broker needs the console's {OidcSettings.IssuerName} and client id. The brokers' logs say more.");
@@ -106,7 +113,7 @@ internal sealed class OidcLogin : IDisposable
         {
             for (int attempt = 1; ; attempt++)
             {
-                var user = new ConsoleUser(_options, token.User, token: token.Bearer);
+                var user = new ConsoleUser(_options, token.User, token: token.Bearer) { Groups = token.Groups };
                 if (!_options.SendsIdTokens || await PasswordCheck.IsAcceptedAsync(user, cancellation)) return user;
                 if (attempt == ClusterAttempts) throw RefusedByCluster();
                 await Task.Delay(ClusterPause, _options.Time, cancellation);

@@ -14,7 +14,8 @@ namespace Sluice.WebConsole.Sessions.Oidc;
 /// </summary>
 internal sealed class OidcProvider(OidcSettings settings, HttpMessageHandler handler) : IDisposable
 {
-    private static readonly string[] UsualScopes = ["email", "profile", "offline_access"];
+    public const string ScopesAdvice =
+        $"An administrator can ask for fewer scopes, such as openid,email,profile, with {OidcSettings.ScopesName} or --oidc-scopes.";
 
     private readonly HttpClient _http = new(handler)
     {
@@ -44,9 +45,10 @@ internal sealed class OidcProvider(OidcSettings settings, HttpMessageHandler han
             // By the standard, scopes put claims only into UserInfo, which brokers never see.
             var claims = new JsonObject { [settings.UserClaim] = null };
             if (settings.UserClaim == "email") claims["email_verified"] = null;
+            foreach (string path in settings.Groups.Paths) claims[path] = null;
             extra.Add("claims", new JsonObject { ["id_token"] = claims }.ToJsonString());
         }
-        if (Host == "accounts.google.com")
+        if (settings.IsGoogle)
         {
             // Google has no scope offline_access, and issues a refresh token only after its consent screen.
             extra.Add("access_type", "offline");
@@ -120,7 +122,7 @@ internal sealed class OidcProvider(OidcSettings settings, HttpMessageHandler han
         using var request = new DiscoveryDocumentRequest { Address = settings.DiscoveryUrl, Policy = policy };
         DiscoveryDocumentResponse document = await AwaitResponseAsync(_http.GetDiscoveryDocumentAsync(request));
         if (document.Issuer != settings.Issuer)
-            throw new OidcException($"The provider calls itself {document.Issuer}. Set the console's issuer to exactly that.");
+            throw new OidcException($"The provider calls itself {document.Issuer}. {OidcSettings.AdviseOnIssuer(document.Issuer)}");
         string?[] endpoints = [document.AuthorizeEndpoint, document.TokenEndpoint, document.JwksUri];
         if (!endpoints.All(OidcSettings.IsSecureUrl))
             throw new OidcException($"The provider {Host} must offer https for authorization, tokens and keys.");
@@ -130,7 +132,16 @@ internal sealed class OidcProvider(OidcSettings settings, HttpMessageHandler han
     private IEnumerable<string> ChooseScopes(DiscoveryDocumentResponse document)
     {
         if (settings.Scopes.Length > 0) return settings.Scopes;
-        return document.ScopesSupported.Any() ? UsualScopes.Intersect(document.ScopesSupported) : UsualScopes;
+        List<string> wanted = ["email", "profile"];
+
+        // Keycloak issues refresh tokens anyway. With this scope it refuses people who lack a role, and its tokens outlive a logout.
+        bool isKeycloak = document.TokenEndpoint!.EndsWith("/protocol/openid-connect/token", StringComparison.Ordinal);
+        if (!isKeycloak) wanted.Add("offline_access");
+        if (!document.ScopesSupported.Any()) return wanted;
+
+        // Okta sends groups only for this scope, which is not standard.
+        if (settings.Groups.Paths.Count > 0) wanted.Add("groups");
+        return wanted.Intersect(document.ScopesSupported);
     }
 
     private void Authenticate(ProtocolRequest request, DiscoveryDocumentResponse document)
@@ -162,7 +173,13 @@ internal sealed class OidcProvider(OidcSettings settings, HttpMessageHandler han
         bool isClientError = status is HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden;
         if (string.IsNullOrEmpty(code) || !isClientError)
             throw Unavailable(response.Exception?.GetBaseException().Message ?? response.Error);
-        string advice = code == "invalid_client" ? "Check the console's client id and secret." : "Log in again.";
+        string advice = code switch
+        {
+            "invalid_client" or "unauthorized_client" => "Check the console's client id and secret.",
+            "invalid_scope" or "not_allowed" => ScopesAdvice,
+            "invalid_grant" => "Log in again.",
+            _ => "The console's log has the provider's reason.",
+        };
         throw new OidcException($"The provider {Host} has refused the request ({code}). {advice}")
         {
             IsRefusal = true,

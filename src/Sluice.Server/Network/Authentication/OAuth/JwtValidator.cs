@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.IdentityModel.JsonWebTokens;
+using Sluice.Metadata.Acls;
 using Sluice.Metadata.Configs;
 using Sluice.Security;
 using Sluice.Security.OAuth;
@@ -31,7 +32,9 @@ internal sealed class JwtValidator
     private readonly string _userClaim;
     private readonly string _scopeClaim;
     private readonly double _skewMs;
-    private readonly string? _issuer;
+    private readonly GroupClaims _groups;
+    private readonly SharedAliases _aliases = new();
+    private readonly string[] _issuers = [];
     private readonly string[] _audiences = [];
     private readonly bool _takesAnyAudience;
     private readonly string[] _requiredScopes = [];
@@ -43,7 +46,9 @@ internal sealed class JwtValidator
         _userClaim = settings.Text("sasl.oauthbearer.sub.claim.name") ?? "sub";
         _scopeClaim = settings.Text("sasl.oauthbearer.scope.claim.name") ?? "scope";
         _skewMs = settings.Number("sasl.oauthbearer.clock.skew.seconds", 30) * 1000;
-        (_issuer, _audiences) = (settings.Text(IssuerSetting), settings.Text(AudienceSetting)?.Split(',', Items) ?? []);
+        _groups = ReadGroupClaims(settings);
+        _issuers = settings.Text(IssuerSetting) is { } issuer ? [issuer] : [];
+        _audiences = settings.Text(AudienceSetting)?.Split(',', Items) ?? [];
         _takesAnyAudience = _audiences.Length == 0 && settings.IsTrue(AnyAudienceSetting);
     }
 
@@ -52,7 +57,8 @@ internal sealed class JwtValidator
     {
         (_oidc, _keys, _nowMs) = (oidc, keys, nowMs);
         (_userClaim, _scopeClaim, _skewMs) = (oidc.UserClaim, "scope", OidcSettings.ClockSkewMs);
-        (_issuer, _issuerSetting) = (oidc.Issuer, OidcSettings.IssuerName);
+        _groups = oidc.Groups;
+        (_issuers, _issuerSetting) = (oidc.IssuerNames, OidcSettings.IssuerName);
         (_audiences, _audienceSetting) = ([oidc.ClientId], OidcSettings.ClientIdName);
     }
 
@@ -62,6 +68,7 @@ internal sealed class JwtValidator
         _userClaim = settings.Option("unsecuredValidatorPrincipalClaimName") ?? "sub";
         _scopeClaim = settings.Option("unsecuredValidatorScopeClaimName") ?? "scope";
         _skewMs = settings.NumberOption("unsecuredValidatorAllowableClockSkewMs", 0);
+        _groups = ReadGroupClaims(settings);
         _requiredScopes = settings.Option("unsecuredValidatorRequiredScope")?.Split(' ', Items) ?? [];
     }
 
@@ -69,7 +76,7 @@ internal sealed class JwtValidator
     public static JwtValidator CreateUnsecured(OAuthSettings settings) => new(settings);
 
     /// <summary>Throws a <see cref="SaslException"/> with the JSON of RFC 7628 if the token is refused.</summary>
-    public SaslIdentity Validate(string text)
+    public (SaslIdentity Identity, UserAliases? Aliases) Validate(string text)
     {
         try
         {
@@ -79,17 +86,27 @@ internal sealed class JwtValidator
             else if (token.Alg != "none" || !text.EndsWith('.'))
                 throw Refuse($"The token is signed, but {SigningKeys.UrlSetting} is not set.");
             long endMs = CheckTimes(token);
-            if (_oidc is not null) return new SaslIdentity(NamePerson(token, _oidc), endMs);
+            if (_oidc is not null) return Admit(token, NamePerson(token, _oidc), endMs);
             if (!token.TryGetPayloadValue(_userClaim, out object claim) || (claim as string)?.Trim(Spaces) is not { Length: > 0 } user)
                 throw Refuse($"The token has no text in the claim {_userClaim}, which names the user.");
             CheckScopes(token);
-            return new SaslIdentity(KafkaPrincipal.User(user), endMs);
+            return Admit(token, KafkaPrincipal.User(user), endMs);
         }
         catch (Exception e) when (e is not (SaslException or OutOfMemoryException))
         {
             // The library throws many types for malformed tokens, and its messages may contain parts of them.
             throw Refuse("The token is malformed.");
         }
+    }
+
+    private static GroupClaims ReadGroupClaims(OAuthSettings settings) => GroupClaims.Parse(settings.Text(GroupClaims.ListenerSetting))
+        ?? throw new SecurityConfigException(GroupClaims.ListenerSetting, $"{GroupClaims.ListenerSetting} {GroupClaims.SyntaxAdvice}");
+
+    private (SaslIdentity, UserAliases?) Admit(JsonWebToken token, KafkaPrincipal user, long endMs)
+    {
+        if (!_groups.TryRead(token.EncodedPayload, out string[] groups, out string? refusal)) throw Refuse(refusal);
+        var aliases = UserAliases.Create(user, groups, isEmail: _oidc?.IsEmail(user.Name) == true);
+        return (new SaslIdentity(user, endMs), _aliases.Share(user, aliases));
     }
 
     private static KafkaPrincipal NamePerson(JsonWebToken token, OidcSettings oidc)
@@ -103,7 +120,7 @@ internal sealed class JwtValidator
     {
         if (token.TryGetHeaderValue("crit", out object _)) throw Refuse("The token needs an extension of JWT (crit).");
         if (keys.CheckSignature(token) is { } reason) throw Refuse(reason);
-        if (_issuer is not null && token.Issuer != _issuer)
+        if (_issuers.Length > 0 && !_issuers.Contains(token.Issuer))
             throw Refuse($"The token is from {PeerText.Quote(token.Issuer)}, which is not {_issuerSetting}.");
         if (_takesAnyAudience) return;
         // As in Kafka 4.3, a token that names an audience is not for a listener that expects none.

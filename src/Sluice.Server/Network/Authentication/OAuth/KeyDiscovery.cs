@@ -51,7 +51,8 @@ internal sealed class KeyDiscovery
         {
             JsonElement document = JsonElement.Parse(json);
             string issuer = document.GetProperty("issuer").GetString() ?? "";
-            if (issuer != _oidc.Issuer) throw new SaslException($"{Document} names the issuer {PeerText.Quote(issuer)}. Set exactly that.");
+            if (issuer != _oidc.Issuer)
+                throw new SaslException($"{Document} names the issuer {PeerText.Quote(issuer)}. {OidcSettings.AdviseOnIssuer(issuer)}");
             string? url = document.GetProperty("jwks_uri").GetString();
             return OidcSettings.IsSecureUrl(url) ? url : throw new SaslException($"{Document} has no jwks_uri with https.");
         }

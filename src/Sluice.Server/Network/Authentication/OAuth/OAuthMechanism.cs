@@ -1,4 +1,5 @@
 using System.Text;
+using Sluice.Metadata.Acls;
 using Sluice.Security;
 using Sluice.Security.OAuth;
 using Sluice.Security.Sasl;
@@ -16,7 +17,10 @@ internal sealed class OAuthMechanism(JwtValidator validator, JwtValidator? idTok
 
     public OAuthMechanism WithIdTokens(JwtValidator ofConsole) => new(validator, ofConsole);
 
-    private SaslIdentity Validate(string token)
+    /// <summary>Returns what the token of a complete login says besides its user. Other mechanisms have no aliases.</summary>
+    public static UserAliases? AliasesOf(ISaslServer? login) => (login as Login)?.Aliases;
+
+    private (SaslIdentity, UserAliases?) Validate(string token)
     {
         SaslException first;
         try
@@ -43,6 +47,8 @@ internal sealed class OAuthMechanism(JwtValidator validator, JwtValidator? idTok
 
         public SaslIdentity? Identity { get; private set; }
 
+        public UserAliases? Aliases { get; private set; }
+
         public byte[] Evaluate(ReadOnlySpan<byte> message)
         {
             // Kafka would take another token here, so that one connection could try any number of them.
@@ -51,7 +57,7 @@ internal sealed class OAuthMechanism(JwtValidator validator, JwtValidator? idTok
             SaslIdentity identity;
             try
             {
-                identity = mechanism.Validate(token);
+                (identity, Aliases) = mechanism.Validate(token);
             }
             catch (SaslException e)
             {
