@@ -44,7 +44,7 @@ public abstract class Lane
     /// <summary>Rises with each event, posted work and timer that the lane has finished. Can be read from any thread.</summary>
     internal virtual long FinishedWork => 0;
 
-    /// <summary>The CPU time of the longest step so far. It may be up to 1 ms too high. Any thread may read it.</summary>
+    /// <summary>The CPU time of the longest step so far. It may be up to 4 ms too high. Any thread may read it.</summary>
     internal long LongestStepNs => Volatile.Read(ref _longestStepNs);
 
     /// <summary>How many steps took more than <see cref="StepBudgetNs"/>. Any thread may read it.</summary>
@@ -76,6 +76,12 @@ public abstract class Lane
 
     /// <summary>Posts a delegate, from any thread. Returns false if the mailbox is full.</summary>
     public bool TryPost(Action<Lane> work) => TryPost(new Call(work));
+
+    /// <summary>
+    /// Lets long work go on in the next step, after network events and timers. What it merely posted would run in this step. Only this lane
+    /// may call it.
+    /// </summary>
+    internal virtual void ContinueInNextStep(ILaneWork work) => Post(work);
 
     private protected void CountStep(long cpuNs)
     {

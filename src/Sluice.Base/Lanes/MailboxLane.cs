@@ -18,6 +18,7 @@ internal abstract class MailboxLane(
     private Instant _now = Clock.Now(time);
     private long _nowMs = Clock.NowMs(time);
     private int _queued;
+    private bool _hasYielded; // in this step, so the rest of the mail waits for the next one
     private long _finishedWork;
     private object? _lastToken;
 
@@ -64,6 +65,12 @@ internal abstract class MailboxLane(
         Interlocked.Increment(ref _queued);
         _mailbox.Enqueue(work);
         OnMailArrived();
+    }
+
+    internal override void ContinueInNextStep(ILaneWork work)
+    {
+        _hasYielded = true;
+        Post(work);
     }
 
     public override void Arm(LaneTimer timer, Instant due) => _wheel.Arm(timer, due);
@@ -134,7 +141,8 @@ internal abstract class MailboxLane(
 
     private void RunMail()
     {
-        for (int i = 0; i < MailPerStep && _mailbox.TryDequeue(out ILaneWork? work); i++)
+        _hasYielded = false;
+        for (int i = 0; i < MailPerStep && !_hasYielded && _mailbox.TryDequeue(out ILaneWork? work); i++)
         {
             Interlocked.Decrement(ref _queued);
             Trace(LaneEventKind.Mail, 0);

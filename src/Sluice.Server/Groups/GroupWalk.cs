@@ -44,7 +44,7 @@ internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts
             var reading = new GroupReading(group.Id, group.Type, group.StateName, group.MemberCount, offsets) { Uncommitted = uncommitted };
             _reading.Groups.Add(reading);
         }
-        if (_next < _groups.Count) lane.Post(this);
+        if (_next < _groups.Count) lane.ContinueInNextStep(this);
         else onRead(_reading);
     }
 

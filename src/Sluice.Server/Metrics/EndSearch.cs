@@ -14,6 +14,7 @@ internal sealed class EndSearch(MetricsReading reading, EndRequests requests, Ac
 {
     private const int OffsetsPerStep = 2_000;
     private const int PartitionsPerRequest = 500;
+    private const int RequestsPerStep = 8;
     private const long Latest = -1;
 
     /// <summary>A consumer is told the high watermark, and only by the leader.</summary>
@@ -22,22 +23,28 @@ internal sealed class EndSearch(MetricsReading reading, EndRequests requests, Ac
     /// <summary>A tool for debugging is told the end of the log, by any replica.</summary>
     private const int Tool = -2;
 
-    private readonly Dictionary<(int Broker, int ReplicaId), List<Question>> _unsent = [];
+    private readonly Dictionary<(int Broker, int ReplicaId), Queue<Question>> _unsent = [];
     private IEnumerator<(string Group, GroupOffset Offset)>? _offsets;
-    private int _open = 1; // the requests that are under way, and the walk through the offsets
+    private int _openRequests;
+    private bool _isRunning = true; // a turn is under way or posted
 
     public void Run(Lane lane)
+    {
+        bool hasWalked = WalkOn();
+        for (int i = 0; hasWalked && i < RequestsPerStep && _unsent.Count > 0; i++) Send(_unsent.Keys.First(), lane);
+        _isRunning = !hasWalked || _unsent.Count > 0;
+        if (_isRunning) lane.ContinueInNextStep(this);
+        else if (_openRequests == 0) onDone();
+    }
+
+    /// <summary>Collects the questions for some more offsets. Returns true if none is left.</summary>
+    private bool WalkOn()
     {
         if (_offsets is null) requests.DropStaleLinks();
         _offsets ??= reading.Offsets.Concat(ListUncommitted()).GetEnumerator();
         for (int i = 0; i < OffsetsPerStep; i++)
         {
-            if (!_offsets.MoveNext())
-            {
-                _offsets.Dispose();
-                Finish();
-                return;
-            }
+            if (!_offsets.MoveNext()) return true;
             GroupOffset offset = _offsets.Current.Offset;
             if (offset.Offset >= 0 && reading.Node.Topics.TryGetValue(offset.Topic, out TopicReading? topic)
                 && topic.TryBeginSearch(offset.Partition, reading.Node.View.NodeId))
@@ -45,7 +52,7 @@ internal sealed class EndSearch(MetricsReading reading, EndRequests requests, Ac
                 Ask(new Question(topic, offset.Partition, Attempt: 0));
             }
         }
-        lane.Post(this);
+        return false;
     }
 
     private void Ask(Question question)
@@ -56,16 +63,18 @@ internal sealed class EndSearch(MetricsReading reading, EndRequests requests, Ac
             : state.Isr.Where(id => id != state.Leader).Skip(question.Attempt - 1).FirstOrDefault(-1);
         if (broker < 0) return;
         (int, int) target = (broker, question.Attempt == 0 ? Consumer : Tool);
-        if (!_unsent.TryGetValue(target, out List<Question>? questions)) _unsent[target] = questions = [];
-        questions.Add(question);
-        if (questions.Count == PartitionsPerRequest) Send(target);
+        if (!_unsent.TryGetValue(target, out Queue<Question>? questions)) _unsent[target] = questions = [];
+        questions.Enqueue(question);
     }
 
-    private void Send((int Broker, int ReplicaId) target)
+    private void Send((int Broker, int ReplicaId) target, Lane lane)
     {
-        _unsent.Remove(target, out List<Question>? questions);
+        Queue<Question> unsent = _unsent[target];
+        List<Question> questions = [];
+        while (questions.Count < PartitionsPerRequest && unsent.TryDequeue(out Question next)) questions.Add(next);
+        if (unsent.Count == 0) _unsent.Remove(target);
         var request = new ListOffsetsRequest { ReplicaId = target.ReplicaId };
-        foreach (IGrouping<string, Question> topic in questions!.GroupBy(static question => question.Topic.Name))
+        foreach (IGrouping<string, Question> topic in questions.GroupBy(static question => question.Topic.Name))
         {
             request.Topics.Add(new()
             {
@@ -77,11 +86,11 @@ internal sealed class EndSearch(MetricsReading reading, EndRequests requests, Ac
                 ],
             });
         }
-        _open++;
-        requests.Send(target.Broker, key: 0, request, response => OnResponse(questions!, response));
+        _openRequests++;
+        requests.Send(target.Broker, key: 0, request, response => OnResponse(questions, response, lane));
     }
 
-    private void OnResponse(List<Question> questions, ListOffsetsResponse? response)
+    private void OnResponse(List<Question> questions, ListOffsetsResponse? response, Lane lane)
     {
         Dictionary<(string, int), long> ends = [];
         foreach (ListOffsetsResponseTopic topic in response?.Topics ?? [])
@@ -96,14 +105,12 @@ internal sealed class EndSearch(MetricsReading reading, EndRequests requests, Ac
             if (ends.TryGetValue((question.Topic.Name, question.Partition), out long end)) question.Topic.SetEnd(question.Partition, end);
             else Ask(question with { Attempt = question.Attempt + 1 });
         }
-        Finish();
-    }
+        _openRequests--;
 
-    /// <summary>Ends a request or the walk. A request that is sent here may fail at once, and come back here.</summary>
-    private void Finish()
-    {
-        while (_unsent.Count > 0) Send(_unsent.Keys.First());
-        if (--_open == 0) onDone();
+        // A request may fail at once, within the turn that sends it.
+        if (_isRunning) return;
+        _isRunning = true;
+        lane.Post(this);
     }
 
     private readonly record struct Question(TopicReading Topic, int Partition, int Attempt);

@@ -21,7 +21,7 @@ internal sealed class ShareStateWalk(IEnumerable<ShardHost<ShareStateShard>> hos
                 .Where(static one => one.Key.Group.Length <= GroupWalk.MaxIdLength)
                 .Take(GroupWalk.MaxOffsets - reading.ShareProgress.Count));
         }
-        if (_hosts.Count > 0) lane.Post(this);
+        if (_hosts.Count > 0) lane.ContinueInNextStep(this);
         else onDone();
     }
 }

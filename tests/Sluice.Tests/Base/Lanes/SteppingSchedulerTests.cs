@@ -29,6 +29,24 @@ public sealed class SteppingSchedulerTests
     }
 
     [Fact]
+    public void Each_turn_of_long_work_gets_a_step_of_its_own()
+    {
+        var scheduler = new SteppingScheduler(_time, new Prng(1));
+        var owner = new RecordingOwner();
+        List<int> steps = [];
+        scheduler.Create(new LaneSettings("a"), owner, null, Throw).Post(Turn);
+
+        Assert.True(scheduler.RunUntil(() => steps.Count == 3));
+        Assert.Equal([0, 1, 2], steps);
+
+        void Turn(Lane lane)
+        {
+            steps.Add(owner.Steps);
+            if (steps.Count < 3) lane.ContinueInNextStep(new DelegateWork(Turn));
+        }
+    }
+
+    [Fact]
     public void Running_for_a_while_runs_only_the_timers_that_are_due()
     {
         var scheduler = new SteppingScheduler(_time, new Prng(1));
