@@ -6,11 +6,14 @@ namespace Sluice.Server.Quorum;
 /// </summary>
 internal static class StepLimits
 {
-    /// <summary>The partitions that one turn of a sweep decides, and the records after which further requests wait.</summary>
+    /// <summary>The partitions that one turn of a sweep decides, or one request at once.</summary>
     public const int Partitions = 1_000;
 
-    /// <summary>A decision with records costs at least as much as so many partitions: it builds an image and writes a batch.</summary>
-    public const int PartitionsPerBatch = 20;
+    /// <summary>After so many partitions or records, further requests wait. The last one may add a whole turn to them.</summary>
+    public const int RequestPartitions = Partitions / 4;
+
+    /// <summary>A decision with records builds an image and writes a batch, so a step has at most 40 of them.</summary>
+    public const int PartitionsPerBatch = RequestPartitions / 40;
 
     /// <summary>The controller waits while so many records are not committed, so that it can't outrun the other voters.</summary>
     public const int UncommittedRecords = 4 * Partitions;

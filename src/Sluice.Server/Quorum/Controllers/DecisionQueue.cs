@@ -30,7 +30,7 @@ internal sealed class DecisionQueue(
 
     public void Submit(ControllerWork work, Instant submitted, Lane lane)
     {
-        bool mustWait = _requests.Count > 0 || _spent >= StepLimits.Partitions || IsAheadOfVoters;
+        bool mustWait = _requests.Count > 0 || _spent >= StepLimits.RequestPartitions || IsAheadOfVoters;
         if (mustWait && driver.Active is { IsReady: true }) _requests.Enqueue((work, submitted));
         else Decide(work, submitted, lane);
     }
@@ -40,7 +40,7 @@ internal sealed class DecisionQueue(
     {
         if (CanGoOn)
         {
-            while (_spent < StepLimits.Partitions && _requests.TryDequeue(out var next)) Decide(next.Work, next.Submitted, lane);
+            while (_spent < StepLimits.RequestPartitions && _requests.TryDequeue(out var next)) Decide(next.Work, next.Submitted, lane);
             if (driver.Active is { Controller.Sweeps.IsEmpty: false } active) RunTurn(active, active.Controller.Sweeps.Rotate(), lane);
         }
         _spent = 0;
