@@ -64,7 +64,11 @@ internal sealed class PartitionIndex(
             else
             {
                 RolesOf(leader).Leaders += sign;
-                if (isr.Length == 1 && replicas.Length > 1) RolesOf(leader).LoneLeaders += sign;
+                if (isr.Length == 1 && replicas.Length > 1)
+                {
+                    RolesOf(leader).LoneLeaders += sign;
+                    gains[(int)PartitionTrait.LoneLeader] += sign;
+                }
             }
 
             bool hasEligible = !partition.EligibleLeaderReplicas.IsEmpty || !partition.LastKnownElr.IsEmpty;

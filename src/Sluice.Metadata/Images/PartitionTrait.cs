@@ -12,6 +12,9 @@ internal enum PartitionTrait
     /// <summary>It has eligible leader replicas, or a last known leader.</summary>
     HasEligible,
 
+    /// <summary>It has a leader and followers, but none of them is in sync.</summary>
+    LoneLeader,
+
     /// <summary>It has two replicas, before or after its reassignment.</summary>
     TwoReplicas,
 }

@@ -33,7 +33,6 @@ internal sealed class Handover(BrokerSettings settings, NodeParts parts, Action<
     private Instant _stepEnd; // of holding producers, or of serving them after that
     private Instant _successorsAwaitedUntil;
     private long _waitLeftMs = settings.Cluster.StopTimeoutMs / 2; // the rest is for the disks
-    private (MetadataImage? Image, string? Partition) _withoutSuccessor;
     private bool _haveOthersTakenOver;
     private bool _hasLoggedSuccessor;
     private bool _hasLoggedController;
@@ -137,9 +136,9 @@ internal sealed class Handover(BrokerSettings settings, NodeParts parts, Action<
     {
         if (now >= _successorsAwaitedUntil || parts.Network.Loops.All(static loop => loop.ConnectionCount == 0)) return false;
         MetadataImage image = parts.Metadata.Image;
-        if (!ReferenceEquals(image, _withoutSuccessor.Image)) _withoutSuccessor = (image, FindPartitionWithoutSuccessor(image));
-        if (_withoutSuccessor.Partition is not { } partition) return false;
-        if (!_hasLoggedSuccessor) log.StopWaitsForSuccessor(settings.NodeId, partition, _successorsAwaitedUntil.MsSince(now));
+        if (image.Topics.RolesOf(settings.NodeId).LoneLeaders == 0) return false;
+        if (!_hasLoggedSuccessor && FindPartitionWithoutSuccessor(image) is { } partition)
+            log.StopWaitsForSuccessor(settings.NodeId, partition, _successorsAwaitedUntil.MsSince(now));
         _hasLoggedSuccessor = true;
         return true;
     }
@@ -147,8 +146,7 @@ internal sealed class Handover(BrokerSettings settings, NodeParts parts, Action<
     /// <summary>A partition with a single replica can never get a successor, so waiting would only put its outage off.</summary>
     private string? FindPartitionWithoutSuccessor(MetadataImage image)
     {
-        if (image.Topics.RolesOf(settings.NodeId).LoneLeaders == 0) return null;
-        foreach (TopicImage topic in image.Topics.ByName.Values)
+        foreach (TopicImage topic in image.Topics.FindAll(PartitionTrait.LoneLeader))
         {
             for (int i = 0; i < topic.Partitions.Length; i++)
             {
