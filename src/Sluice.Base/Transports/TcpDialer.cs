@@ -20,6 +20,7 @@ public sealed class TcpDialer
     private const int MaxUnanswered = 1000;
 
     private readonly ConcurrentDictionary<EndPoint, long> _unanswered = new(); // with the number of the latest failure
+    private readonly DialerThreads _threads = new(idleTime: TimeSpan.FromMilliseconds(100));
     private long _failures;
 
     /// <summary>
@@ -55,7 +56,7 @@ public sealed class TcpDialer
     private Task<Socket> ConnectAsync(Func<IPAddress[]> lookUp, int port, CancellationToken cancellationToken)
     {
         var done = new TaskCompletionSource<Socket>(TaskCreationOptions.RunContinuationsAsynchronously);
-        new Thread(Run) { IsBackground = true, Name = "dialer" }.UnsafeStart();
+        _threads.Run(Run);
         return done.Task;
 
         void Run()
