@@ -7,14 +7,14 @@ internal static class PartialResults
         IEnumerable<TItem> items, Func<TItem[], Task<IReadOnlyList<AdminResult<TItem, TValue>>>> read)
         where TValue : class
     {
-        TItem[] distinct = [.. items.Distinct()];
+        TItem[] all = [.. items];
         try
         {
-            return await read(distinct);
+            return await read(all);
         }
         catch (KafkaException failure)
         {
-            return [.. distinct.Select(item => new AdminResult<TItem, TValue>(item, null, failure.Error))];
+            return [.. all.Distinct().Select(item => new AdminResult<TItem, TValue>(item, null, failure.Error))];
         }
     }
 }

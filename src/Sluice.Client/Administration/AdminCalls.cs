@@ -78,9 +78,11 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         foreach (TItem item in all) ArgumentNullException.ThrowIfNull(item, nameof(items));
         if (all.Length == 0) return [];
         var results = new Dictionary<TItem, TResult>(all.Length);
+        TResult[] answers = []; // of the last attempt
         try
         {
             await RunAsync(RepeatAsync, cancellationToken, operation).Stay();
+            if (answers.Length == all.Length) return answers;
         }
         catch (KafkaException) when (all.All(results.ContainsKey))
         {
@@ -95,7 +97,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
                 : [.. all.Where(item => !results.TryGetValue(item, out TResult? known) || IsPassing(known.Error))];
             foreach (TResult result in await attempt(open, token).Stay()) results[result.Item] = result;
             if (requests.Silence is not null) cancellationToken.ThrowIfCancellationRequested();
-            TResult[] answers = Array.ConvertAll(
+            answers = Array.ConvertAll(
                 open, item => results.TryGetValue(item, out TResult? answer) ? answer : throw AdminErrors.IncompleteResponse(operation));
             // Unknown topics are repeated for a shorter time than everything else, so that they come last.
             Error? error = answers.Select(static answer => answer.Error).Where(IsPassing)

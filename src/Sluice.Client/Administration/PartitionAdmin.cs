@@ -21,16 +21,19 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
         {
             var response = await requests.SendAsync<ListOffsetsResponse>(
                 leader, ApiKey.ListOffsets, version => WriteOffsetQuery(open, at, isolationLevel, version), token).Stay();
-            return from topic in response.Topics
-                   from one in topic.Partitions
-                   let partition = new TopicPartition(topic.Name, one.PartitionIndex)
-                   select new AdminResult<TopicPartition, PartitionOffset>(
-                       partition,
-                       new PartitionOffset(one.Offset < 0 ? Offset.Unset : one.Offset, ProtocolTimes.Read(one.Timestamp), one.LeaderEpoch),
-                       one is { ErrorCode: 0, Offset: >= 0 }
-                           ? null
-                           : FindError($"find an offset of {partition}", one.ErrorCode, one.Offset));
+            List<AdminResult<TopicPartition, PartitionOffset>> results = new(open.Count);
+            foreach (ListOffsetsResponseTopic topic in response.Topics)
+            {
+                foreach (ListOffsetsResponsePartition one in topic.Partitions)
+                    results.Add(ReadOffset(new TopicPartition(topic.Name, one.PartitionIndex), one));
+            }
+            return results;
         }
+
+        AdminResult<TopicPartition, PartitionOffset> ReadOffset(TopicPartition partition, ListOffsetsResponsePartition one) => new(
+            partition,
+            new PartitionOffset(one.Offset < 0 ? Offset.Unset : one.Offset, ProtocolTimes.Read(one.Timestamp), one.LeaderEpoch),
+            one is { ErrorCode: 0, Offset: >= 0 } ? null : FindError($"find an offset of {partition}", one.ErrorCode, one.Offset));
 
         // Every partition has a start and an end, and callers count on that.
         Error? FindError(string action, short code, long offset) =>
@@ -146,26 +149,15 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
             : at == OffsetSpec.LatestTiered ? LatestTieredVersion
             : at == OffsetSpec.EarliestPendingUpload ? EarliestPendingUploadVersion : (short)0;
         if (version < first) throw AdminErrors.TooOldForOffset(at);
-        return new ListOffsetsRequest
+        var request = new ListOffsetsRequest { ReplicaId = -1, IsolationLevel = (sbyte)isolationLevel, TimeoutMs = requests.TimeoutMs };
+
+        // The routes keep the partitions of a topic together.
+        foreach ((string topic, int partition) in partitions)
         {
-            ReplicaId = -1,
-            IsolationLevel = (sbyte)isolationLevel,
-            Topics =
-            [
-                .. partitions.GroupBy(static one => one.Topic).Select(topic => new ListOffsetsRequestTopic
-                {
-                    Name = topic.Key,
-                    Partitions =
-                    [
-                        .. topic.Select(one => new ListOffsetsRequestPartition
-                        {
-                            PartitionIndex = one.Partition, Timestamp = at.Timestamp,
-                        }),
-                    ],
-                }),
-            ],
-            TimeoutMs = requests.TimeoutMs,
-        };
+            if (request.Topics.Count == 0 || request.Topics[^1].Name != topic) request.Topics.Add(new() { Name = topic });
+            request.Topics[^1].Partitions.Add(new() { PartitionIndex = partition, Timestamp = at.Timestamp });
+        }
+        return request;
     }
 
     private static ProducerDescription Read(DescribeProducersResponseActiveProducer producer) =>

@@ -56,10 +56,11 @@ internal static class Responsibilities
             ];
         foreach (FindCoordinatorResponseCoordinator one in coordinators)
         {
-            string action = $"find the coordinator of the {kind} \"{one.Key}\"";
-            if (AdminErrors.OfBroker(action, one.ErrorCode, one.ErrorMessage) is { } error) routes.Fail(one.Key, error);
-            else routes.Add(one.Key, new BrokerNode(one.NodeId, new BrokerAddress(one.Host, one.Port)));
+            if (one.ErrorCode == 0) routes.Add(one.Key, new BrokerNode(one.NodeId, new BrokerAddress(one.Host, one.Port)));
+            else routes.Fail(one.Key, AdminErrors.OfBroker(DescribeAction(one.Key), one.ErrorCode, one.ErrorMessage)!);
         }
+
+        string DescribeAction(string key) => $"find the coordinator of the {kind} \"{key}\"";
     }
 
     public static Dictionary<int, BrokerNode> ReadBrokers(MetadataResponse response) => response.Brokers.ToDictionary(

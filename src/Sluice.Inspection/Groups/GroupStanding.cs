@@ -60,7 +60,7 @@ internal sealed class GroupStanding(GroupListing listing)
     /// <param name="findEnd">Returns the end of a partition, <see cref="Offset.Unset"/> if it is unknown, or null to leave it out.</param>
     public GroupLag MeasureLag(Func<TopicPartition, Offset?> findEnd)
     {
-        Dictionary<TopicPartition, (Offset Start, long? Lag, GroupMember? Member)> positions = [];
+        Dictionary<TopicPartition, (Offset Start, long? Lag, GroupMember? Member)> positions = new(Committed?.Count ?? 0);
         foreach (TopicPartitionOffset offset in Committed ?? []) positions[offset.TopicPartition] = (offset.Offset, null, null);
         foreach (ShareGroupOffset start in Starts ?? []) positions[start.Partition] = (start.Start, start.Lag, null);
         foreach (GroupMember member in Members ?? [])

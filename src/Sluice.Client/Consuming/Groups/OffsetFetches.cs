@@ -56,22 +56,27 @@ internal static class OffsetFetches
     {
         ErrorCode groupError = FindGroupError(response);
         if (groupError != ErrorCode.None) throw createError(groupError, null);
+        List<TopicPartitionOffset> offsets = [];
+        HashSet<TopicPartition> seen = [];
+
         // One of the two is empty.
-        var partitions = (
-            from topic in response.Topics
-            from one in topic.Partitions
-            select (topic.Name, one.PartitionIndex, one.CommittedOffset, one.CommittedLeaderEpoch, one.Metadata, one.ErrorCode)).Concat(
-            from topic in response.Groups.SelectMany(static found => found.Topics)
-            from one in topic.Partitions
-            select (topic.Name, one.PartitionIndex, one.CommittedOffset, one.CommittedLeaderEpoch, one.Metadata, one.ErrorCode));
-        var offsets = new List<TopicPartitionOffset>();
-        foreach (var one in partitions)
+        foreach (OffsetFetchResponseTopic topic in response.Topics)
         {
-            if (one.ErrorCode != 0) throw createError((ErrorCode)one.ErrorCode, new TopicPartition(one.Name, one.PartitionIndex));
-            if (one.CommittedOffset < 0) continue; // the group has none
-            offsets.Add(new(one.Name, one.PartitionIndex, one.CommittedOffset, one.CommittedLeaderEpoch, one.Metadata));
+            foreach (var one in topic.Partitions)
+                Add(new(topic.Name, one.PartitionIndex), one.ErrorCode, one.CommittedOffset, one.CommittedLeaderEpoch, one.Metadata);
         }
-        return [.. offsets.DistinctBy(static one => one.TopicPartition)];
+        foreach (var topic in response.Groups.SelectMany(static found => found.Topics))
+        {
+            foreach (var one in topic.Partitions)
+                Add(new(topic.Name, one.PartitionIndex), one.ErrorCode, one.CommittedOffset, one.CommittedLeaderEpoch, one.Metadata);
+        }
+        return offsets;
+
+        void Add(TopicPartition partition, short error, long offset, int leaderEpoch, string? metadata)
+        {
+            if (error != 0) throw createError((ErrorCode)error, partition);
+            if (offset >= 0 && seen.Add(partition)) offsets.Add(new(partition.Topic, partition.Partition, offset, leaderEpoch, metadata));
+        }
     }
 
     private static ErrorCode FindGroupError(OffsetFetchResponse response) =>
