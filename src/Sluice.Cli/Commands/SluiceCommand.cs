@@ -16,6 +16,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Nodes;
 using Sluice.Cli.Commands.Producing;
+using Sluice.Cli.Commands.Quotas;
 using Sluice.Cli.Commands.Schemas;
 using Sluice.Cli.Commands.Tls;
 using Sluice.Cli.Commands.Topics;
@@ -47,6 +48,7 @@ internal static class SluiceCommand
         ("registry", static _ => new RegistryCommand()),
         ("user", static _ => UserCommands.Create()),
         ("acl", static _ => AclCommands.Create()),
+        ("quota", static _ => QuotaCommands.Create()),
         ("audit", static _ => new AuditCommand()),
         ("backup", static _ => BackupCommands.Create()),
         ("mirror", static _ => new MirrorCommand()),

@@ -1,3 +1,5 @@
+using Sluice.Inspection;
+
 namespace Sluice.WebConsole.Access;
 
 /// <summary>How much users, clients and addresses may use.</summary>
@@ -25,7 +27,9 @@ internal static class QuotasApi
     {
         QuotaRow quota = await call.ReadAsync(AccessJson.Default.QuotaRow);
         call.Audit($"set the quotas of {quota.Clients} to {string.Join(", ", quota.Limits)}");
-        if (quota.Clients == new QuotaClients()) throw new ProblemException(400, "Name a user, a client id or an IP address.");
+        string? problem = QuotaInput.FindProblem(quota.Clients)
+            ?? await QuotaInput.FindNewSlipAsync(call.Admin, quota.Clients, call.Cancellation);
+        if (problem is not null) throw new ProblemException(400, problem);
         await call.Admin.AlterClientQuotasAsync(quota.Clients, quota.Limits, validateOnly: false, call.Cancellation);
     }
 }

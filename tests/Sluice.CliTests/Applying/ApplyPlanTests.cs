@@ -37,7 +37,7 @@ public sealed class ApplyPlanTests
     [InlineData("topics:\n  a:\n    partitions: 1\n   replicas: 1\n  b: {}\n", 4, "not valid YAML")]
     [InlineData("topics:\n  a:\n    partitions: 1\n     replicas: 1\n  b: {}\n", 4, "not valid YAML")]
     [InlineData("settings:\n  log.retention.ms:\u00A01d", 2, "no-break space")]
-    [InlineData("topics: {}\n---\nacls: []", 3, "second document")]
+    [InlineData("topics: {a: {}}\n---\ntopics: [a]", 3, "also in line 1")]
     [InlineData("topics: &a\n  b: *a", 2, "no anchor")]
     [InlineData("acls: [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]", 1, "nested")]
     [InlineData("topics:\n  a:\n    partitions: 0", 3, "at least 1")]
@@ -59,13 +59,13 @@ public sealed class ApplyPlanTests
     [InlineData("quotas:\n  - {user: a, producer_byte_rate: 1}\n  - {user: a, producer_byte_rate: 2}", 3, "also in line 2")]
     public void A_wrong_file_is_refused_with_its_line(string text, int line, string reason)
     {
-        List<FileProblem> problems = [];
-        ClusterFile file = new ClusterFileReader(problems).Read(text);
+        var notes = new ReadingNotes(Everything);
+        ClusterFile file = ApplyFileTests.Read(notes, text);
 
-        FileProblem first = problems.Count > 0 ? problems[0] : Plan.Make(file, Cluster, Sections.None).Problems[0];
+        FileProblem first = notes.Problems.Count > 0 ? notes.Problems[0] : Plan.Make(file, Cluster, Sections.None).Problems[0];
 
         Assert.Contains(reason, first.Message, StringComparison.Ordinal);
-        Assert.Equal(line, first.Line);
+        Assert.Equal(line, first.Place.Line);
     }
 
     [Fact]
@@ -181,14 +181,45 @@ public sealed class ApplyPlanTests
             topic, new[] { new PartitionReassignment(new("t", 0), [1, 2, 3], [3], removing) }.ToLookup(static move => move.Partition));
     }
 
+    [Theory]
+    [InlineData("new", 1, 1, "1")]
+    [InlineData("new", 2, 2, "2")]
+    [InlineData("new", 5, 3, "2")]
+    [InlineData("orders", 1, 2, "2")]
+    public void Replicas_fit_the_brokers_but_a_topic_loses_none(string name, int brokers, int replicas, string minimum)
+    {
+        string text = "topics: {" + name + ": {replicas: 3, settings: {min.insync.replicas: 2}}}";
+
+        ClusterFile.Topic topic = new ReplicaFit(Cluster, brokers).Apply(ApplyFileTests.Read(new(Sections.None), text)).Topics![0];
+
+        Assert.Equal((replicas, minimum), (topic.Replicas!.Value, topic.Settings[0].Value));
+    }
+
+    [Theory]
+    [InlineData("strimzi.io/managed: 'false'")]
+    [InlineData("strimzi.io/pause-reconciliation: 'true'")]
+    public void A_topic_that_Strimzi_leaves_alone_is_neither_changed_nor_pruned(string annotation) => Assert.Empty(Make(
+        ApplyFileTests.Topic + "metadata: {name: o, annotations: {" + annotation + "}}\nspec: {topicName: orders, partitions: 9}",
+        Everything).Changes);
+
+    [Fact]
+    public void An_ACL_of_a_KafkaUser_that_has_no_effect_is_created_with_a_warning()
+    {
+        Plan plan = Make(
+            ApplyFileTests.User + "spec: {authorization: {type: simple, acls: [{resource: {type: group, name: g}, operation: Write}]}}");
+
+        Assert.IsType<Change.CreateAcl>(Assert.Single(plan.Changes));
+        Assert.Contains("no effect", Assert.Single(plan.Warnings), StringComparison.Ordinal);
+    }
+
     private static IEnumerable<string> Describe(Plan plan) =>
         from step in PlanOrder.Split(plan.Changes) from change in step select $"{change.Name} {change.Property}".Trim();
 
     private static Plan Make(string text, Sections pruned = Sections.None, PresentState? state = null)
     {
-        List<FileProblem> problems = [];
-        var plan = Plan.Make(new ClusterFileReader(problems).Read(text), state ?? Cluster, pruned);
-        Assert.Empty(problems.Concat(plan.Problems));
+        var notes = new ReadingNotes(pruned);
+        var plan = Plan.Make(ApplyFileTests.Read(notes, text), state ?? Cluster, pruned);
+        Assert.Empty(notes.Problems.Concat(plan.Problems));
         return plan;
     }
 

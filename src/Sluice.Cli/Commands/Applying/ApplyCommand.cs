@@ -12,9 +12,11 @@ internal sealed class ApplyCommand : FriendlyCommand
 {
     private const SharedFlags Flags = SharedFlags.Cluster | SharedFlags.Output | SharedFlags.DryRun | SharedFlags.Yes;
 
-    private readonly Argument<string?> _file = new("FILE")
+    private readonly Argument<string[]> _files = new("FILE")
     {
-        Description = "A YAML file, or - for standard input.", Arity = ArgumentArity.ZeroOrOne,
+        Description = $"Files of up to {FileSearch.MaxFileMebibytes} MiB in Sluice's format or Strimzi's, folders, "
+            + "or - for standard input.",
+        Arity = ArgumentArity.ZeroOrMore,
     };
 
     private readonly Option<bool> _export = new("--export") { Description = "Prints the present state as such a file." };
@@ -31,15 +33,21 @@ internal sealed class ApplyCommand : FriendlyCommand
         HelpName = "SIZE", Description = "The most bytes per second that each broker sends and receives for new replicas, such as 50MB.",
     };
 
-    public ApplyCommand()
-        : base("apply", "Makes topics, settings, ACLs and quotas match a file.", Flags)
+    private readonly Option<bool> _fit = new(ReplicaFit.Flag)
     {
-        Add(_file);
-        foreach (Option option in (Option[])[_export, _check, _prune, _throttle, _json]) Add(option);
+        Description = "Lowers replicas and min.insync.replicas to the number of brokers, as on a laptop.",
+    };
+
+    public ApplyCommand()
+        : base("apply", "Makes topics, settings, ACLs and quotas match files.", Flags)
+    {
+        Add(_files);
+        foreach (Option option in (Option[])[_export, _check, _prune, _fit, _throttle, _json]) Add(option);
         Examples =
         [
             new("Begin with what the cluster has", "sluice apply --export > cluster.yaml"),
             new("Create and change what the file lists", "sluice apply cluster.yaml"),
+            new("Try the files of all teams on a laptop", "sluice apply teams/ --fit-replicas"),
             new("Fail a CI job if the cluster differs", "sluice apply cluster.yaml --check --json"),
             new("Also delete the ACLs and quotas that it doesn't list", "sluice apply cluster.yaml --prune acls,quotas"),
         ];
@@ -55,14 +63,16 @@ internal sealed class ApplyCommand : FriendlyCommand
         if (run.Get(_export))
         {
             InputText.AllowOne(("--export", true), ("--check", run.Get(_check)), ("--prune", pruned != Sections.None));
-            return run.Get(_file) is null
+            return run.Get(_files) is null or []
                 ? ExportAsync(run)
                 : throw CommandFailedException.Usage("--export takes no file.\nWrite: sluice apply --export > FILE");
         }
 
-        string path = run.Get(_file) ?? throw CommandFailedException.Usage("FILE is missing.\n'sluice apply --export' prints one.");
+        if (run.Get(_files) is not [_, ..] paths)
+            throw CommandFailedException.Usage("FILE is missing.\n'sluice apply --export' prints one.");
         OutputFormat format = run.Get(_json) ? OutputFormat.Json : run.Format;
-        return new ApplyRun(run, path, pruned) { IsCheck = run.Get(_check), Format = format, Rate = rate }.RunAsync();
+        return new ApplyRun(run, paths, pruned) { IsCheck = run.Get(_check), Format = format, Rate = rate, FitsReplicas = run.Get(_fit) }
+            .RunAsync();
     }
 
     private static Sections ParseKind(string kind) => kind.Trim() switch

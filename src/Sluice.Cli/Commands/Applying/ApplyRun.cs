@@ -1,4 +1,3 @@
-using Sluice.Base.Text;
 using Sluice.Cli.Commands.Acls;
 using Sluice.Cli.Commands.Applying.Files;
 using Sluice.Cli.Commands.Applying.Planning;
@@ -10,10 +9,10 @@ using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Applying;
 
-/// <summary>Takes one file through reading, planning, validation, consent, the changes, and a last comparison.</summary>
-internal sealed class ApplyRun(CommandRun run, string path, Sections pruned)
+/// <summary>Takes the files through reading, planning, validation, consent, the changes, and a last comparison.</summary>
+internal sealed class ApplyRun(CommandRun run, string[] paths, Sections pruned)
 {
-    private const int MaxProblemsShown = 30;
+    private const int MaxProblemsShown = 1000;
     private const string HowToGoOn = "Run the same command again to see what is left, and to go on.";
 
     /// <summary>The pauses double up to this one, so brokers get about 25 seconds to hear of the changes.</summary>
@@ -25,25 +24,28 @@ internal sealed class ApplyRun(CommandRun run, string path, Sections pruned)
 
     public long? Rate { get; init; }
 
+    public bool FitsReplicas { get; init; }
+
+    private bool OnlyPlans => IsCheck || run.IsDryRun;
+
     public async Task<int> RunAsync()
     {
-        ClusterFile file = ReadFile();
-        await using KafkaClient client = await run.ConnectAsync();
-        var reader = new StateReader(client.Admin);
-        PresentState present = await reader.ReadAsync(file, pruned.HasFlag(Sections.Topics));
-        Refuse(reader.Gaps);
+        var notes = new ReadingNotes(pruned);
+        ClusterFile written = ReadFiles(notes);
+        if (notes.Problems.Count > 0) Refuse([.. notes.Problems, .. await FindFurtherProblemsAsync(written)]);
 
-        var plan = Plan.Make(file, present with { Caller = run.Cluster!.FindUser() is { } user ? $"User:{user}" : null }, pruned);
-        bool onlyPlans = IsCheck || run.IsDryRun;
-        await new PlanValidation(run, client.Admin, plan, onlyPlans).RunAsync();
+        await using KafkaClient client = await run.ConnectAsync();
+        (ClusterFile file, Plan plan) = await PlanAsync(client.Admin, written, pruned);
         Refuse(plan.Problems);
         Show(plan);
         if (plan.Changes.Count == 0) return run.Finish("No changes. The cluster has all that the file lists.");
 
         string count = HumanText.FormatCount(plan.Changes.Count, "change");
         string[] risks = [.. plan.Changes.Select(static change => change.Risk).OfType<string>().Distinct()];
-        if (onlyPlans || run.IsConfirmed) Array.ForEach(risks, run.Warn);
-        if (onlyPlans)
+        if (file.Clusters.Count > 1)
+            risks = [.. risks, $"The resources are labelled for several clusters ({Sentences.List(file.Clusters)}). All go to this one."];
+        if (OnlyPlans || run.IsConfirmed) Array.ForEach(risks, run.Warn);
+        if (OnlyPlans)
         {
             run.Say($"Would make {count}.");
             return IsCheck ? ExitCode.Differs : ExitCode.Ok;
@@ -64,30 +66,89 @@ internal sealed class ApplyRun(CommandRun run, string path, Sections pruned)
         var several => $"{several.Count} topics",
     };
 
-    private ClusterFile ReadFile()
+    private ClusterFile ReadFiles(ReadingNotes notes)
     {
-        List<FileProblem> problems = [];
-        string text = path == "-" ? TextFile.Decode(InputFile.ReadStream(run.Terminal.Input)) : InputFile.ReadText(path);
-        ClusterFile file = new ClusterFileReader(problems).Read(text);
-        Refuse(problems);
+        var search = new FileSearch(notes);
+        foreach (string path in paths.Distinct())
+        {
+            if (path == "-") search.AddInput(run.Terminal.Input);
+            else search.Add(path);
+        }
+
+        var reader = new ClusterFileReader(notes);
+        foreach ((string path, string text) in search.Found) reader.Add(path, text);
+        ClusterFile file = reader.Join();
+        foreach (string omission in notes.Omissions.Distinct()) run.Warn(omission);
+        if (notes.Problems.Count > 0) return file;
+        if (file is { Settings: null, Topics: null, Acls: null, Quotas: null, IgnoredTopics: [] })
+            notes.Refuse(default, "There is nothing to apply. 'sluice apply --export' writes a file to begin with.");
 
         (Sections Section, object? Content)[] sections =
         [
             (Sections.Topics, file.Topics), (Sections.Settings, file.Settings ?? (object?)file.Topics), (Sections.Acls, file.Acls),
             (Sections.Quotas, file.Quotas),
         ];
-        problems.AddRange(
+        notes.Problems.AddRange(
             from one in sections
             where one.Content is null && pruned.HasFlag(one.Section)
-            select new FileProblem(0, $"--prune {AclText.Word(one.Section)} needs a section of that name, which lists what stays."));
-        Refuse(problems);
+            select new FileProblem(default, $"--prune {AclText.Word(one.Section)} needs a section of that name, which lists what stays."));
         return file;
     }
 
-    private void Refuse(List<FileProblem> problems)
+    /// <summary>Returns the validated plan, and what it aims at, which has fewer replicas if they were fitted.</summary>
+    private async Task<(ClusterFile File, Plan Plan)> PlanAsync(IAdminClient admin, ClusterFile file, Sections deleted)
+    {
+        var reader = new StateReader(admin);
+        PresentState present = await reader.ReadAsync(file, deleted.HasFlag(Sections.Topics));
+        if (reader.Gaps.Count > 0) return (file, Plan.Refused(reader.Gaps));
+
+        int brokers = (await admin.DescribeClusterAsync()).Brokers.Count;
+        var fit = new ReplicaFit(present, brokers);
+        if (FitsReplicas) file = fit.Apply(file);
+        var plan = Plan.Make(file, present with { Caller = run.Cluster!.FindUser() is { } user ? $"User:{user}" : null }, deleted);
+        if (fit.Lowered.Count > 0)
+        {
+            plan.Warnings.Add($"To fit {HumanText.FormatCount(brokers, "broker")}, replicas or min.insync.replicas are lower than written "
+                + $"for: {Sentences.List(fit.Lowered)}.");
+        }
+        if (reader.AclRefusal is { } refusal) plan.Problems.Add(refusal);
+        await new PlanValidation(run, admin, plan, OnlyPlans, brokers).RunAsync();
+        await WarnOfPrincipalsAsync(admin, file.Acls ?? []);
+        return (file, plan);
+    }
+
+    /// <summary>An ACL that exists already gets the warning too, because it still has no effect.</summary>
+    private async Task WarnOfPrincipalsAsync(IAdminClient admin, IReadOnlyList<ClusterFile.Rule> rules)
+    {
+        var warnings = await AclPrincipals.FindUnmatchedAsync(admin, rules.Select(static rule => rule.Acl.Principal));
+        foreach (ClusterFile.Rule rule in rules.DistinctBy(static rule => rule.Acl.Principal))
+        {
+            if (warnings.TryGetValue(rule.Acl.Principal, out string? warning)) run.Warn(rule.Place.Label(warning));
+        }
+    }
+
+    /// <summary>Lets the cluster check the readable part of wrong files, so that mending them takes one round.</summary>
+    private async Task<IEnumerable<FileProblem>> FindFurtherProblemsAsync(ClusterFile part)
+    {
+        if (part is { Settings: null or [], Topics: null or [], Acls: null or [], Quotas: null or [] }) return [];
+        try
+        {
+            await using KafkaClient client = await run.ConnectAsync();
+            Plan plan = (await PlanAsync(client.Admin, part, Sections.None)).Plan;
+            return plan.Problems.Select(static problem => problem with { Code = ExitCode.Usage });
+        }
+        catch (Exception e) when (Failures.Explain(e) is { } failure)
+        {
+            run.Warn($"The cluster could not check the rest. {failure.Message}");
+            return [];
+        }
+    }
+
+    private static void Refuse(List<FileProblem> problems)
     {
         if (problems.Count == 0) return;
-        string[] lines = [.. problems.OrderBy(static one => one.Line).Select(one => one.Format(path == "-" ? "stdin" : path)).Distinct()];
+        var sorted = problems.OrderBy(static one => one.Place.File, StringComparer.Ordinal).ThenBy(static one => one.Place.Line);
+        string[] lines = [.. sorted.Select(static one => one.Place.Label(one.Message)).Distinct()];
         string more = lines.Length > MaxProblemsShown ? $"\nThere are {lines.Length - MaxProblemsShown} more." : "";
         throw new CommandFailedException($"Nothing was changed.\n{string.Join('\n', lines.Take(MaxProblemsShown))}{more}")
         {
@@ -98,13 +159,15 @@ internal sealed class ApplyRun(CommandRun run, string path, Sections pruned)
     private void Show(Plan plan)
     {
         // People get the risks as sentences below the table.
-        string[] columns = ["action", "kind", "name", "property", "before", "after", "line", "risk"];
-        int width = Format is OutputFormat.Table or OutputFormat.Plain ? columns.Length - 2 : columns.Length;
+        string[] columns = ["action", "kind", "name", "property", "before", "after", "line", "risk", "file"];
+        int width = Format is OutputFormat.Table or OutputFormat.Plain ? columns.Length - 3 : columns.Length;
         var table = new Table(columns[..width]);
         foreach (Change change in PlanOrder.Split(plan.Changes).SelectMany(static step => step))
         {
-            long? line = change.Line > 0 ? change.Line : null;
-            Cell[] row = [change.Action, change.Kind, change.Name, change.Property, change.Before, change.After, line, change.Risk];
+            long? line = change.Place.Line > 0 ? change.Place.Line : null;
+            string? file = change.Place.File;
+            Cell[] row =
+                [change.Action, change.Kind, change.Name, change.Property, change.Before, change.After, line, change.Risk, file];
             table.Add(row[..width]);
         }
         using (run.Terminal.Waits.Pause()) run.Terminal.Out.Write(table.Format(Format, run.OutColors));

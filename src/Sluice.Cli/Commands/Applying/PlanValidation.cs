@@ -4,6 +4,7 @@ using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Topics;
+using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Applying;
@@ -13,7 +14,8 @@ namespace Sluice.Cli.Commands.Applying;
 /// <param name="admin">The cluster.</param>
 /// <param name="plan">The plan.</param>
 /// <param name="onlyPlans">True if the plan is only shown, so that a user who may only read gets one too.</param>
-internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan plan, bool onlyPlans)
+/// <param name="brokers">How many brokers the cluster has.</param>
+internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan plan, bool onlyPlans, int brokers)
 {
     public async Task RunAsync()
     {
@@ -27,7 +29,7 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
         await CheckReplicasAsync();
         if (plan.Changes.OfType<Change.CreateAcl>().FirstOrDefault(static change => AclRangeSupport.IsNeededBy(change.Acl)) is { } ranged
             && await AclRangeSupport.FindProblemAsync(admin, [ranged.Acl]) is { } problem)
-            plan.Refuse(ranged.Line, problem);
+            plan.Refuse(ranged.Place, problem);
         await DropRisksOfEmptyTopicsAsync();
         await AddRisksOfRestorableTopicsAsync();
 
@@ -40,7 +42,7 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
         ? [.. created.Topic.Settings]
         : [.. from one in changes.OfType<Change.SetSetting>() where one.After is not null select ToSetting(one)];
 
-    private static ClusterFile.Setting ToSetting(Change.SetSetting change) => new(change.Line, change.Setting.Name, change.After!);
+    private static ClusterFile.Setting ToSetting(Change.SetSetting change) => new(change.Place, change.Setting.Name, change.After!);
 
     /// <summary>The cluster refuses a topic as a whole. The line is that of the setting or the count which the refusal is about.</summary>
     private void AddRefusal(Change[] changes, Error error)
@@ -52,26 +54,35 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
             .. from setting in settings
                let fault = SettingPlanner.FindFault(target, setting.Name, setting.Value)
                where fault is not null
-               select new FileProblem(setting.Line, fault),
+               select new FileProblem(setting.Place, fault),
         ];
         plan.Problems.AddRange(faults);
         if (error.IsAuthorizationFailure) AddDenial(changes[0], error.Reason);
+        else if (changes[0] is Change.CreateTopic { Topic.Replicas: { } replicas } && replicas.Value > brokers)
+        {
+            RefuseReplicas(replicas.Place, changes[0].Name, replicas.Value);
+            if (error.Code == ErrorCode.InvalidReplicationFactor) return;
+        }
         if (error.IsAuthorizationFailure || faults.Length > 0) return;
 
-        int? line = (changes[0], error.Code) switch
+        Place? place = (changes[0], error.Code) switch
         {
-            (Change.CreateTopic created, ErrorCode.InvalidReplicationFactor) => created.Topic.Replicas?.Line,
-            (Change.CreateTopic created, ErrorCode.InvalidPartitions) => created.Topic.Partitions?.Line,
-            _ => settings.Where(one => error.Reason.Contains(one.Name, StringComparison.Ordinal)).MaxBy(one => one.Name.Length)?.Line,
+            (Change.CreateTopic created, ErrorCode.InvalidReplicationFactor) => created.Topic.Replicas?.Place,
+            (Change.CreateTopic created, ErrorCode.InvalidPartitions) => created.Topic.Partitions?.Place,
+            _ => settings.Where(one => error.Reason.Contains(one.Name, StringComparison.Ordinal)).MaxBy(one => one.Name.Length)?.Place,
         };
         int code = Failures.Explain(error).Code;
-        plan.Problems.Add(new FileProblem(line ?? changes[0].Line, error.Reason, code == ExitCode.Failed ? ExitCode.Usage : code));
+        plan.Problems.Add(new FileProblem(place ?? changes[0].Place, error.Reason, code == ExitCode.Failed ? ExitCode.Usage : code));
     }
+
+    private void RefuseReplicas(Place place, string topic, int replicas) => plan.Refuse(
+        place, $"\"{topic}\" can't have {replicas} replicas on {HumanText.FormatCount(brokers, "broker")}. "
+            + $"On a laptop or in a test, add {ReplicaFit.Flag}.");
 
     private void AddDenial(Change change, string reason)
     {
         if (onlyPlans) plan.Warnings.Add("You may not make all of these changes, so the cluster has not validated them all.");
-        else plan.Problems.Add(new FileProblem(change.Line, reason, ExitCode.NotAuthorized));
+        else plan.Problems.Add(new FileProblem(change.Place, reason, ExitCode.NotAuthorized));
     }
 
     private void WarnOfIdleSettings(Change[] changes)
@@ -82,7 +93,7 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
         {
             long number = long.TryParse(setting.Value, out long parsed) ? parsed : -1;
             if (IdleSettings.FindDoubt(setting.Name, number, FindValue, replicas) is { } doubt)
-                plan.Warnings.Add($"Line {setting.Line}: {setting.Name} {doubt}");
+                plan.Warnings.Add(setting.Place.Label($"{setting.Name} {doubt}"));
         }
 
         string? FindValue(string name) => Array.Find(settings, setting => setting.Name == name)?.Value;
@@ -119,7 +130,7 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
         if (await TopicRoles.FindSchemaTopicAsync(admin, topics) is not { } name) return;
         foreach (Change change in dangerous[name])
         {
-            plan.Refuse(change.Line, change switch
+            plan.Refuse(change.Place, change switch
             {
                 Change.AddPartitions => TopicRoles.DescribeGrowth(name),
                 Change.DeleteTopic => $"{TopicRoles.DescribeLoss(name)} List it, or name it in ignore-topics.",
@@ -130,7 +141,9 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
 
     private async Task CheckReplicasAsync()
     {
-        Change.SetReplicas[] changes = [.. plan.Changes.OfType<Change.SetReplicas>()];
+        var byExcess = plan.Changes.OfType<Change.SetReplicas>().ToLookup(one => one.Factor > Math.Max(brokers, one.Topic.Factors[^1]));
+        foreach (Change.SetReplicas change in byExcess[true]) RefuseReplicas(change.Place, change.Name, change.Factor);
+        Change.SetReplicas[] changes = [.. byExcess[false]];
         if (changes.Length == 0 || await FindObstacleAsync(changes) is not { } obstacle) return;
 
         // Each trial reads the whole cluster, so the line is found by halving.
@@ -139,7 +152,7 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
             int half = changes.Length / 2;
             changes = await FindObstacleAsync(changes[..half]) is null ? changes[half..] : changes[..half];
         }
-        plan.Refuse(changes[0].Line, await FindObstacleAsync(changes) ?? obstacle);
+        plan.Refuse(changes[0].Place, await FindObstacleAsync(changes) ?? obstacle);
     }
 
     private async Task<string?> FindObstacleAsync(Change.SetReplicas[] changes)

@@ -13,6 +13,9 @@ internal sealed class StateReader(IAdminClient admin)
     /// <summary>What could not be read. With any of these, a plan would not be true, and an export is incomplete.</summary>
     public List<FileProblem> Gaps { get; } = [];
 
+    /// <summary>Set if the file has ACLs, and the cluster no authorizer. The rest can still be checked.</summary>
+    public FileProblem? AclRefusal { get; private set; }
+
     /// <param name="file">Only its sections are read.</param>
     /// <param name="needsAllTopics">True if the topics that the file doesn't list matter too.</param>
     public async Task<PresentState> ReadAsync(ClusterFile file, bool needsAllTopics) => new()
@@ -44,7 +47,7 @@ internal sealed class StateReader(IAdminClient admin)
         }
         catch (KafkaException e) when (e.Error.Code == ErrorCode.SecurityDisabled)
         {
-            if (wanted.Count > 0) AddGap(wanted[0].Line, e.Error);
+            if (wanted.Count > 0) AclRefusal = new FileProblem(wanted[0].Place, e.Error.Reason, Failures.Explain(e.Error).Code);
             return [];
         }
     }
@@ -60,7 +63,7 @@ internal sealed class StateReader(IAdminClient admin)
 
     private async Task<Dictionary<string, PresentState.Topic>> ReadTopicsAsync(ClusterFile file, bool needsAll)
     {
-        Dictionary<string, int> lines = file.Topics!.ToDictionary(static topic => topic.Name, static topic => topic.Line);
+        Dictionary<string, Place> lines = file.Topics!.ToDictionary(static topic => topic.Name, static topic => topic.Place);
 
         // A move may end or begin while the topics are described.
         IReadOnlyList<PartitionReassignment> earlier = await ListMovesAsync();
@@ -127,7 +130,7 @@ internal sealed class StateReader(IAdminClient admin)
         IReadOnlyList<BrokerDescription> brokers = (await admin.DescribeClusterAsync()).Brokers;
         var described = await admin.DescribeLogDirectoriesAsync(brokers.Select(static broker => broker.Id));
         if (described.FirstOrDefault(static broker => !broker.IsSuccess)?.Error is { } error)
-            AddGap(0, error with { Reason = $"There may be topics that you can't see. {error.Reason}" });
+            AddGap(default, error with { Reason = $"There may be topics that you can't see. {error.Reason}" });
         return from broker in described
                from directory in broker.Value ?? []
                from replica in directory.Replicas
@@ -143,10 +146,10 @@ internal sealed class StateReader(IAdminClient admin)
         }
         catch (KafkaException e) when (e.Error.IsAuthorizationFailure)
         {
-            AddGap(0, e.Error);
+            AddGap(default, e.Error);
             return null;
         }
     }
 
-    private void AddGap(int line, Error error) => Gaps.Add(new FileProblem(line, error.Reason, Failures.Explain(error).Code));
+    private void AddGap(Place place, Error error) => Gaps.Add(new FileProblem(place, error.Reason, Failures.Explain(error).Code));
 }

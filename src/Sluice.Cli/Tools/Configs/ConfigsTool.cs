@@ -48,7 +48,7 @@ internal static class ConfigsTool
         {
             await (edits is null
                 ? DescribeAsync(client.Admin, entities, arguments.Has("all"), terminal.Out)
-                : AlterAsync(client.Admin, entities, edits, terminal.Out));
+                : AlterAsync(client.Admin, entities, edits, terminal));
             return ExitCode.Ok;
         }
         catch (KafkaException e)
@@ -78,13 +78,13 @@ internal static class ConfigsTool
         if (entities.HasOnlyUsers && name is not "") await UserCredentials.DescribeAsync(admin, name, output);
     }
 
-    private static async Task AlterAsync(IAdminClient admin, EntitySelection entities, ConfigEdits edits, TextWriter output)
+    private static async Task AlterAsync(IAdminClient admin, EntitySelection entities, ConfigEdits edits, Output output)
     {
         string name = entities.Names[0];
         if (entities.HasOnlyUsers && QuotaEdits.AreCredentials(name, edits)) await UserCredentials.AlterAsync(admin, name, edits);
-        else if (entities.Type.Target is null) await new EntityQuotas(admin, entities).AlterAsync(edits);
+        else if (entities.Type.Target is null) await new EntityQuotas(admin, entities).AlterAsync(edits, output.Error);
         else await new EntitySettings(admin, entities.Type).AlterAsync(name, edits);
-        output.WriteLine(name.Length > 0
+        output.Out.WriteLine(name.Length > 0
             ? $"Completed updating config for {entities.Type.Singular} {name}."
             : $"Completed updating default config for {entities.Type} in the cluster.");
     }

@@ -1,4 +1,5 @@
 using Sluice.Cli.Support.Java;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Tools.Configs;
 
@@ -23,13 +24,14 @@ internal sealed class EntityQuotas(IAdminClient admin, EntitySelection entities)
         }
     }
 
-    public async Task AlterAsync(ConfigEdits edits)
+    public async Task AlterAsync(ConfigEdits edits, TextWriter warnings)
     {
         IReadOnlyDictionary<string, double?> limits = QuotaEdits.ToLimits(entities, edits);
         string[] missing = [.. edits.Deleted.Except((await FindAsync()).SelectMany(static quota => quota.Limits.Keys))];
         if (missing.Length > 0) throw new CommandFailedException($"Invalid config(s): {string.Join(',', missing)}");
         var clients = new QuotaClients(NameOf(EntityType.Users), NameOf(EntityType.Clients), NameOf(EntityType.Ips));
         await admin.AlterClientQuotasAsync(clients, limits);
+        if (edits.Added.Count > 0 && QuotaInput.FindSlip(clients, "--entity-default") is { } slip) warnings.WriteLine($"Warning: {slip}");
     }
 
     private static string Format(QuotaClients clients) => string.Join(

@@ -1,15 +1,13 @@
 using System.Globalization;
 using Sluice.Cli.Support.Clients;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Tools.Configs;
 
 /// <summary>Decides whether the edits of a user, a client id or an IP address are quotas that it can have.</summary>
 internal static class QuotaEdits
 {
-    private const string IpQuota = "connection_creation_rate";
-
-    private static readonly string[] Quotas =
-        ["producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"];
+    private static string[] Quotas => QuotaInput.ClientLimits;
 
     /// <summary>Checks the names in the edits of a user. Returns true if they are SCRAM credentials, and false for quotas.</summary>
     public static bool AreCredentials(string user, ConfigEdits edits)
@@ -38,7 +36,7 @@ internal static class QuotaEdits
 
     private static void CheckForIp(ConfigEdits edits)
     {
-        string[] unknown = [.. edits.Names.Except([IpQuota])];
+        string[] unknown = [.. edits.Names.Except(QuotaInput.IpLimits)];
         if (unknown.Length > 0) throw Unexpected("connection quota", "added", EntityType.Ips, string.Join(',', unknown));
     }
 

@@ -19,24 +19,37 @@ internal static class AclEntry
     };
 
     /// <summary>Returns an ACL for each combination of the entry's operations and resources.</summary>
-    public static ClusterFile.Rule[] Read(YamlValue entry)
+    public static ClusterFile.Rule[] Read(YamlValue entry, ReadingNotes notes)
     {
-        entry.AllowKeys(["user", "principal", "allow", "deny", .. ResourceKeys.Values, "prefix", "host"]);
-        string principal = ReadPrincipal(entry);
-        AclPatternType pattern = entry["prefix"]?.AsBoolean() == true ? AclPatternType.Prefixed : AclPatternType.Literal;
-        string host = entry["host"]?.AsText() ?? "*";
-        ClusterFile.Rule[] rules =
+        notes.AllowKeys(entry, ["user", "principal", "allow", "deny", .. ResourceKeys.Values, "prefix", "host"]);
+        if ((entry["allow"] ?? entry["deny"]) is null || ResourceKeys.Values.All(key => entry[key] is null))
+            notes.Refuse(entry.Place, $"An ACL needs allow or deny, and one of these: {string.Join(", ", ResourceKeys.Values)}.");
+
+        bool isPrefix = notes.Read(entry["prefix"], static prefix => prefix.AsBoolean());
+        AclPatternType pattern = isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal;
+        string host = notes.Read(entry["host"], static value => value.AsText()) ?? "*";
+        (AclPermissionType Permission, AclOperation Operation)[] effects =
         [
             .. from permission in Permissions
-               from operation in entry[AclText.Word(permission)]?.AsOneOrMore() ?? []
-               from resource in ResourceKeys
-               from name in entry[resource.Value]?.AsOneOrMore() ?? []
-               let acl = new Acl(principal, ReadOperation(operation), resource.Key, ReadName(resource.Key, name))
-               select new ClusterFile.Rule(entry.Line, acl with { Permission = permission, PatternType = pattern, Host = host }),
+               from operation in notes.ReadEach(List(AclText.Word(permission)), ReadOperation).Distinct()
+               select (permission, operation),
         ];
-        return rules.Length > 0
-            ? rules
-            : throw entry.Refuse($"An ACL needs allow or deny, and one of these: {string.Join(", ", ResourceKeys.Values)}.");
+        (AclResourceType Type, string Name)[] resources =
+        [
+            .. from resource in ResourceKeys
+               from name in notes.ReadEach(List(resource.Value), value => ReadName(resource.Key, value))
+               select (resource.Key, name),
+        ];
+        string principal = ReadPrincipal(entry);
+        return
+        [
+            .. from effect in effects
+               from resource in resources
+               let acl = new Acl(principal, effect.Operation, resource.Type, resource.Name)
+               select new ClusterFile.Rule(entry.Place, acl with { Permission = effect.Permission, PatternType = pattern, Host = host }),
+        ];
+
+        IReadOnlyList<YamlValue>? List(string key) => notes.Read(entry[key], static value => value.AsOneOrMore());
     }
 
     private static string ReadPrincipal(YamlValue entry)
@@ -61,7 +74,7 @@ internal static class AclEntry
     }
 
     /// <summary>Also takes the spellings of Kafka's tools, DescribeConfigs and DESCRIBE_CONFIGS.</summary>
-    private static AclOperation ReadOperation(YamlValue word)
+    public static AclOperation ReadOperation(YamlValue word)
     {
         string letters = string.Concat(word.AsText().Split('-', '_'));
         int index = Array.FindIndex(Operations, operation => letters.Equals(operation.ToString(), StringComparison.OrdinalIgnoreCase));

@@ -1,84 +1,94 @@
-using System.Globalization;
-using Sluice.Inspection;
+using Sluice.Cli.Commands.Applying.Planning;
 
 namespace Sluice.Cli.Commands.Applying.Files;
 
-/// <summary>Reads the format of docs/tools/apply.md. It goes on after a wrong entry, so that one run names all of them.</summary>
-internal sealed class ClusterFileReader(List<FileProblem> problems)
+/// <summary>Reads any number of files, each with any number of documents, and joins them.</summary>
+internal sealed class ClusterFileReader(ReadingNotes notes)
 {
-    private static readonly string[] Sections = ["settings", "topics", "ignore-topics", "acls", "quotas"];
+    private static readonly string[] Keys = ["settings", "topics", "ignore-topics", "acls", "quotas"];
 
-    /// <summary>Returns the file, which is incomplete if problems were added.</summary>
-    public ClusterFile Read(string text) => ReadEach([text], all => ReadRoot(YamlTree.Parse(all))) is [var file] ? file : new();
+    private readonly List<ClusterFile> _parts = [];
+    private readonly StrimziResources _strimzi = new(notes);
 
-    private ClusterFile ReadRoot(YamlValue root)
+    public void Add(string file, string text)
+    {
+        try
+        {
+            if (YamlTree.Parse(file, text, notes, document => notes.Try(() => AddDocument(document))) == 0)
+                notes.LeaveOut(new Place(file, 1), "The file is empty. Fill it or remove it.", mayList: Sections.All);
+        }
+        catch (FileProblemException e)
+        {
+            notes.Refuse(e.Problem.Place, OtherTools.RecognizeTemplate(text) ?? e.Message);
+        }
+    }
+
+    /// <summary>Returns what all files ask for, which is incomplete if there are problems.</summary>
+    public ClusterFile Join() => new()
+    {
+        Settings = RefuseRepeats(Gather(static part => part.Settings), static one => one.Name, static one => one.Place),
+        Topics = RefuseRepeats(Gather(static part => part.Topics), static one => $"The topic \"{one.Name}\"", static one => one.Place),
+        IgnoredTopics = Gather(static part => part.IgnoredTopics) ?? [],
+        Acls = Gather(static part => part.Acls),
+        Quotas = RefuseRepeats(Gather(static part => part.Quotas), static one => $"{one.Name} of {one.Clients}", static one => one.Place),
+        Clusters = [.. _parts.SelectMany(static part => part.Clusters).Distinct()],
+    };
+
+    private void AddDocument(YamlValue root)
+    {
+        if (OtherTools.Recognize(root) is { } foreign) throw root.Refuse(foreign);
+        if (root["kind"]?.Text is "List" or "KafkaTopicList" or "KafkaUserList")
+        {
+            foreach (YamlValue item in root.Require("items").AsList()) notes.Try(() => AddDocument(item));
+        }
+        else _parts.Add((root["kind"] ?? root["apiVersion"]) is null ? ReadSections(root) : _strimzi.Read(root));
+    }
+
+    private ClusterFile ReadSections(YamlValue root)
     {
         // As in compose files, keys that begin with x- are a place for anchors.
         YamlValue[] sections = [.. root.AsMapping().Where(static entry => !entry.Name.StartsWith("x-", StringComparison.Ordinal))];
-        if (sections.Length == 0) throw root.Refuse($"The file has none of these sections: {string.Join(", ", Sections)}.");
-        problems.AddRange(from section in sections where !Sections.Contains(section.Name) select section.RefuseKey(Sections).Problem);
+        if (sections.Length == 0) throw root.Refuse($"The file has none of these sections: {string.Join(", ", Keys)}.");
+        notes.Problems.AddRange(from section in sections where !Keys.Contains(section.Name) select section.RefuseKey(Keys).Problem);
         return new ClusterFile
         {
-            Settings = root["settings"] is { } settings ? ReadEach(settings.AsMapping(), ReadSetting) : null,
-            Topics = root["topics"] is { } topics ? ReadEach(topics.AsMapping(), ReadTopic) : null,
-            IgnoredTopics = ReadEach(root["ignore-topics"]?.AsList() ?? [], ReadPattern),
-            Acls = root["acls"] is { } acls ? [.. ReadEach(acls.AsList(), AclEntry.Read).SelectMany(static rules => rules)] : null,
-            Quotas = root["quotas"] is { } quotas ? ReadQuotas(quotas) : null,
+            Settings = ReadSection(root["settings"], Sections.Settings, "{}", section => TopicEntry.ReadSettings(section, notes)),
+            Topics = ReadSection(root["topics"], Sections.Topics, "{}", section => TopicEntry.ReadAll(section, notes)),
+            IgnoredTopics = ReadSection(root["ignore-topics"], Sections.Topics, "[]", ReadPatterns) ?? [],
+            Acls = ReadSection(root["acls"], Sections.Acls, "[]", section => ReadList(section, AclEntry.Read)),
+            Quotas = ReadSection(root["quotas"], Sections.Quotas, "[]", section => ReadList(section, QuotaEntry.Read)),
         };
     }
 
-    private ClusterFile.Topic ReadTopic(YamlValue topic)
+    /// <summary>A heading alone may be all that is left of a file that was cut off, so it doesn't mean "none".</summary>
+    private List<T>? ReadSection<T>(YamlValue? section, Sections kind, string none, Func<YamlValue, List<T>> read)
     {
-        if (NewTopic.FindNameProblem(topic.Name) is { } problem) throw topic.Refuse($"No topic can be called \"{topic.Name}\": {problem}");
-        topic.AllowKeys("partitions", "replicas", "settings");
-        return new(
-            topic.Line, topic.Name, ReadCount(topic["partitions"], int.MaxValue), ReadCount(topic["replicas"], short.MaxValue),
-            ReadEach(topic["settings"]?.AsMapping() ?? [], ReadSetting));
+        if (section is not { IsNull: true }) return notes.Read(section, read);
+        notes.LeaveOut(section.Place, $"{section.Name} has nothing below it. Write {none} for none.", mayList: kind);
+        return null;
     }
+
+    private List<T> ReadList<T>(YamlValue section, Func<YamlValue, ReadingNotes, IEnumerable<T>> read) =>
+        [.. notes.ReadEach(section.AsList(), entry => read(entry, notes)).SelectMany(static some => some)];
+
+    private List<string> ReadPatterns(YamlValue section) => notes.ReadEach(section.AsList(), ReadPattern);
 
     /// <summary>A regular expression would match nothing, and the topics that it should protect would be pruned.</summary>
     private static string ReadPattern(YamlValue pattern) => NewTopic.FindNameProblem(pattern.AsName().Replace('*', 'x')) is null
         ? pattern.AsName()
         : throw pattern.Refuse($"\"{pattern.Text}\" matches no topic. Write a name, in which * stands for any characters.");
 
-    private static ClusterFile.Count? ReadCount(YamlValue? value, int most)
-    {
-        if (value is null) return null;
-        return int.TryParse(value.AsText(), NumberStyles.None, CultureInfo.InvariantCulture, out int count) && count >= 1 && count <= most
-            ? new(value.Line, count)
-            : throw value.Refuse($"{value.Name} can't be \"{value.Text}\". Write a whole number of at least 1, or leave it out.");
-    }
+    private T[]? Gather<T>(Func<ClusterFile, IReadOnlyList<T>?> section) =>
+        _parts.Exists(part => section(part) is not null) ? [.. _parts.SelectMany(part => section(part) ?? [])] : null;
 
-    private static ClusterFile.Setting ReadSetting(YamlValue setting)
+    /// <summary>No file wins over another, so their order never matters.</summary>
+    private T[]? RefuseRepeats<T>(T[]? entries, Func<T, string> describe, Func<T, Place> placeOf)
     {
-        string text = setting.Items is { } items ? string.Join(',', items.Select(static item => item.AsText())) : setting.AsText();
-        return new(setting.Line, setting.Name, UnitText.RemoveUnit(setting.Name, text, setting.Refuse));
-    }
-
-    private List<ClusterFile.Quota> ReadQuotas(YamlValue section)
-    {
-        List<ClusterFile.Quota> quotas = [.. ReadEach(section.AsList(), QuotaEntry.Read).SelectMany(static limits => limits)];
-        problems.AddRange(
-            from same in quotas.GroupBy(static quota => (quota.Clients, quota.Name))
-            from again in same.Skip(1)
-            select new FileProblem(again.Line, $"{again.Name} of {again.Clients} is also in line {same.First().Line}. Keep one."));
-        return quotas;
-    }
-
-    private List<TResult> ReadEach<TEntry, TResult>(IEnumerable<TEntry> entries, Func<TEntry, TResult> read)
-    {
-        List<TResult> results = [];
-        foreach (TEntry entry in entries)
-        {
-            try
-            {
-                results.Add(read(entry));
-            }
-            catch (FileProblemException e)
-            {
-                problems.Add(e.Problem);
-            }
-        }
-        return results;
+        if (entries is null) return null;
+        notes.Problems.AddRange(
+            from places in entries.GroupBy(describe, placeOf)
+            from again in places.Skip(1)
+            select new FileProblem(again, $"{places.Key} is also in {places.First().DescribeFrom(again)}. Keep one."));
+        return [.. entries.DistinctBy(describe)];
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Sluice.Cli.Commands.Acls;
+using Sluice.Inspection;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
@@ -75,11 +76,11 @@ internal sealed partial class ClusterFileWriter
     private void WriteQuota(IGrouping<QuotaClients, ClusterFile.Quota> entry)
     {
         _emitter.Emit(new MappingStart());
-        if (entry.Key.User is { } user) WritePair("user", QuotaEntry.FormatName(user));
-        if (entry.Key.ClientId is { } clientId) WritePair("client-id", QuotaEntry.FormatName(clientId));
-        if (entry.Key.Ip is { } address) WritePair("ip", QuotaEntry.FormatName(address));
+        if (entry.Key.User is { } user) WritePair("user", QuotaInput.FormatName(user));
+        if (entry.Key.ClientId is { } clientId) WritePair("client-id", QuotaInput.FormatName(clientId));
+        if (entry.Key.Ip is { } address) WritePair("ip", QuotaInput.FormatName(address));
         foreach (ClusterFile.Quota quota in entry.OrderBy(static quota => quota.Name, StringComparer.Ordinal))
-            WritePair(quota.Name, QuotaEntry.FormatLimit(quota.Limit));
+            WritePair(quota.Name, QuotaInput.FormatLimit(quota.Limit));
         _emitter.Emit(new MappingEnd());
     }
 

@@ -12,74 +12,83 @@ internal sealed class YamlTree
     private const int MaxDepth = 32;
     private const string MergeKey = "<<";
 
+    /// <summary>Each use of an anchor is planned by itself, so a small file could stand for a huge one.</summary>
+    private const int MaxRepeatedValues = 2_000_000;
+
     private readonly Scanner _scanner;
     private readonly Parser _parser;
-    private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
+    private readonly string _file;
+    private readonly ReadingNotes _notes;
+    private readonly Dictionary<AnchorName, (YamlValue Value, long Size)> _anchors = [];
+    private long _writtenValues;
+    private long _repeatedValues;
 
-    private YamlTree(TextReader text)
+    private YamlTree(string file, TextReader text, ReadingNotes notes)
     {
         _scanner = new Scanner(text);
         _parser = new Parser(_scanner);
+        _file = file;
+        _notes = notes;
     }
 
-    private int Line => (int)(_parser.Current?.Start.Line ?? 1);
+    private Place Place => new(_file, (int)(_parser.Current?.Start.Line ?? 1));
 
-    /// <exception cref="FileProblemException">The text is not one YAML document.</exception>
-    public static YamlValue Parse(string text)
+    /// <summary>Hands over each document that is not empty, and returns their number.</summary>
+    /// <exception cref="FileProblemException">The rest of the text can't be read.</exception>
+    public static int Parse(string file, string text, ReadingNotes notes, Action<YamlValue> take)
     {
         // The parser takes a zero for the end, and the rest of the file would be missing without a word.
         if (text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and int zero)
-            throw new FileProblemException(text.AsSpan(0, zero).Count('\n') + 1, "This is no text: it has a zero byte.");
+            throw new FileProblemException(new(file, text.AsSpan(0, zero).Count('\n') + 1), "This is no text: it has a zero byte.");
         using var reader = new StringReader(text);
-        var tree = new YamlTree(reader);
+        var tree = new YamlTree(file, reader, notes);
+        int count = 0;
+        while (tree.ReadDocument() is { } document)
+        {
+            if (document.IsNull) continue;
+            take(document);
+            count++;
+        }
+        return count;
+    }
+
+    private YamlValue? ReadDocument()
+    {
         try
         {
-            return tree.ReadDocument();
+            _parser.TryConsume<StreamStart>(out _);
+            _parser.TryConsume<DocumentEnd>(out _);
+            if (_parser.Accept<StreamEnd>(out _)) return null;
+            _parser.Consume<DocumentStart>();
+            return Read("The file", depth: 0);
         }
         catch (YamlException e)
         {
             // Some errors, such as that for a tab, have no position of their own.
-            Mark place = e.End.Index > 0 ? e.End : tree._scanner.CurrentPosition;
+            Mark place = e.End.Index > 0 ? e.End : _scanner.CurrentPosition;
             throw new FileProblemException(
-                (int)place.Line, $"This is not valid YAML. {e.Message} Indent with spaces, and put values such as \"*\" in quotes.");
+                new(_file, (int)place.Line),
+                $"This is not valid YAML. {e.Message} Indent with spaces, and put values such as \"*\" in quotes.");
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or EndOfStreamException)
         {
-            throw new FileProblemException(tree.Line, "This is not valid YAML. Look for an open bracket or quote from here on.");
+            throw new FileProblemException(Place, "This is not valid YAML. Look for an open bracket or quote from here on.");
         }
-    }
-
-    private YamlValue ReadDocument()
-    {
-        YamlValue? root = null;
-        _parser.Consume<StreamStart>();
-        while (_parser.TryConsume<DocumentStart>(out _))
-        {
-            YamlValue document = Read("The file", depth: 0);
-            _parser.Consume<DocumentEnd>();
-            if (document.IsNull) continue;
-            if (root is not null) throw document.Refuse("A second document begins here. Join the two, or apply them as two files.");
-            root = document;
-        }
-        return root ?? throw new FileProblemException(1, "The file is empty. 'sluice apply --export' writes one to begin with.");
     }
 
     private YamlValue Read(string name, int depth)
     {
         ParsingEvent start = _parser.Consume<ParsingEvent>();
-        var value = new YamlValue((int)start.Start.Line) { Name = name };
+        var value = new YamlValue(new Place(_file, (int)start.Start.Line)) { Name = name };
         if (depth > MaxDepth) throw value.Refuse($"This is nested more than {MaxDepth} levels deep.");
-        if (start is AnchorAlias alias)
-        {
-            return _anchors.TryGetValue(alias.Value, out YamlValue? anchored)
-                ? anchored with { Name = name, Line = value.Line }
-                : throw value.Refuse($"There is no anchor &{alias.Value} above. Put a value that begins with * in quotes.");
-        }
+        if (start is AnchorAlias alias) return Repeat(alias.Value, value);
 
+        long valuesBefore = _writtenValues + _repeatedValues;
+        _writtenValues++;
         if (start is not NodeEvent node) throw value.Refuse("This is not valid YAML. A value is missing.");
         if (!node.Tag.IsEmpty && node.Tag.Value != "tag:yaml.org,2002:str") throw value.Refuse($"The tag {node.Tag} is not supported.");
         if (node is Scalar { Style: ScalarStyle.Plain } plain && plain.Value.Contains('\u00A0', StringComparison.Ordinal))
-            throw value.Refuse("This has a no-break space, perhaps from a web page. Replace it with an ordinary one.");
+            _notes.Refuse(value.Place, "This has a no-break space, perhaps from a web page. Replace it with an ordinary one.");
         value = node switch
         {
             Scalar { Style: ScalarStyle.Plain, Tag.IsEmpty: true, Value: "" or "~" or "null" or "Null" or "NULL" } => value,
@@ -87,8 +96,18 @@ internal sealed class YamlTree
             SequenceStart => value with { Items = ReadItems(name, depth + 1) },
             _ => value with { Entries = ReadEntries(depth + 1) },
         };
-        if (!node.Anchor.IsEmpty) _anchors[node.Anchor] = value;
+        if (!node.Anchor.IsEmpty) _anchors[node.Anchor] = (value, _writtenValues + _repeatedValues - valuesBefore);
         return value;
+    }
+
+    private YamlValue Repeat(AnchorName anchor, YamlValue alias)
+    {
+        if (!_anchors.TryGetValue(anchor, out var anchored))
+            throw alias.Refuse($"There is no anchor &{anchor} above. Put a value that begins with * in quotes.");
+        _repeatedValues += anchored.Size;
+        return _repeatedValues <= MaxRepeatedValues
+            ? anchored.Value with { Name = alias.Name, Place = alias.Place }
+            : throw alias.Refuse($"The aliases up to here stand for more than {MaxRepeatedValues} values. Split the file.");
     }
 
     private List<YamlValue> ReadItems(string name, int depth)
@@ -105,8 +124,8 @@ internal sealed class YamlTree
         {
             YamlValue key = Read("A key", depth);
             string name = key.AsText();
-            if (entries.TryGetValue(name, out YamlValue? first)) throw key.Refuse($"\"{name}\" is also in line {first.Line}. Keep one.");
-            entries[name] = Read(name, depth) with { Line = key.Line };
+            if (!entries.TryAdd(name, Read(name, depth) with { Place = key.Place }))
+                _notes.Refuse(key.Place, $"\"{name}\" is also in line {entries[name].Place.Line}. Keep one.");
         }
 
         if (!entries.Remove(MergeKey, out YamlValue? merged)) return entries;

@@ -3,7 +3,7 @@ using Sluice.Cli.Support.Terminals;
 namespace Sluice.Cli.Commands.Applying.Files;
 
 /// <summary>A text, a list, a mapping or nothing, with its line. Texts stay as they are written: a topic may be called no or 007.</summary>
-internal sealed record YamlValue(int Line)
+internal sealed record YamlValue(Place Place)
 {
     /// <summary>The key above the value, for messages.</summary>
     public string Name { get; init; } = "The file";
@@ -18,7 +18,7 @@ internal sealed record YamlValue(int Line)
 
     public YamlValue? this[string key] => Entries?.GetValueOrDefault(key);
 
-    public FileProblemException Refuse(string message) => new(Line, message);
+    public FileProblemException Refuse(string message) => new(Place, message);
 
     public string AsText() => Text ?? throw Refuse(IsNull ? $"{Name} has no value." : $"{Name} takes a single value.");
 
@@ -31,14 +31,18 @@ internal sealed record YamlValue(int Line)
 
     public IReadOnlyList<YamlValue> AsOneOrMore() => Items is [] ? throw Refuse($"{Name} is empty.") : Items ?? [this];
 
+    /// <summary>A key with nothing below it, or only comments, has no entries.</summary>
     public IEnumerable<YamlValue> AsMapping() =>
-        Entries?.Values ?? throw Refuse($"{Name} takes lines of the form \"name: value\". Write {{}} for none.");
+        IsNull ? [] : Entries?.Values ?? throw Refuse($"{Name} takes lines of the form \"name: value\". Write {{}} for none.");
 
-    /// <summary>Refuses other keys, because what a misspelt one says would silently not be applied.</summary>
-    public void AllowKeys(params string[] keys)
-    {
-        if (AsMapping().FirstOrDefault(entry => !keys.Contains(entry.Name)) is { } unknown) throw unknown.RefuseKey(keys);
-    }
+    public string AsOneOf(params string[] words) => words.Contains(AsText())
+        ? AsText()
+        : throw Refuse($"{Name} can't be \"{Text}\". Write one of these: {string.Join(", ", words)}.");
+
+    /// <summary>Returns null also for a key without a value.</summary>
+    public YamlValue? Find(string key) => this[key] is { IsNull: false } value ? value : null;
+
+    public YamlValue Require(string key) => Find(key) ?? throw Refuse($"{Name} needs {key}.");
 
     public FileProblemException RefuseKey(string[] keys) =>
         Refuse($"\"{Name}\" is unknown here.{HumanText.Suggest(Name, keys)} The keys are: {string.Join(", ", keys)}.");

@@ -15,13 +15,21 @@ internal static class AclPlanner
     {
         IReadOnlyList<Acl> present = state.Acls!;
         HashSet<Acl> existing = [.. present], wanted = [];
-        foreach ((int line, Acl written) in rules)
+        foreach (ClusterFile.Rule rule in rules)
         {
+            (Place place, Acl written) = rule;
             Acl acl = existing.Contains(written) ? written : written with { Host = AclNames.FindHost(written.Host) ?? written.Host };
             if (!wanted.Add(acl) || existing.Contains(acl)) continue;
             string? risk = acl.Permission == AclPermissionType.Deny ? $"This takes permissions from {acl.Principal} at once." : null;
-            if (FindProblem(written) is { } problem) plan.Refuse(line, problem);
-            else plan.Changes.Add(new Change.CreateAcl(acl) { Line = line, Risk = risk });
+            foreach (string reason in FindWhyIdle(written))
+            {
+                if (rule.MayBeIdle) plan.Warnings.Add(place.Label($"This ACL has no effect. {reason}"));
+                else plan.Refuse(place, reason);
+            }
+
+            string[] problems = [.. FindProblems(written)];
+            foreach (string problem in problems) plan.Refuse(place, problem);
+            if (problems.Length == 0) plan.Changes.Add(new Change.CreateAcl(acl) { Place = place, Risk = risk });
         }
 
         foreach (Acl acl in present.Except(wanted))
@@ -54,28 +62,33 @@ internal static class AclPlanner
         return deciding.Length > 0 && deciding.All(static acl => acl.Permission == AclPermissionType.Allow);
     }
 
-    private static string? FindProblem(Acl acl)
+    private static IEnumerable<string> FindProblems(Acl acl)
     {
-        if (Math.Max(acl.Principal.Length, acl.ResourceName.Length) > MaxNameLength) return $"A name has over {MaxNameLength} characters.";
+        if (Math.Max(acl.Principal.Length, acl.ResourceName.Length) > MaxNameLength)
+            yield return $"A name has over {MaxNameLength} characters.";
         if (acl.Principal.Split(':', 2) is not [not ("" or "user"), not ""])
-            return $"\"{acl.Principal}\" is no principal. Write one such as User:alice.";
+            yield return $"\"{acl.Principal}\" is no principal. Write one such as User:alice.";
 
         // The parser of addresses takes 10.1 for 10.0.0.1.
         string? host = AclNames.FindHost(acl.Host);
         if (host is null || (host != acl.Host && !acl.Host.Contains(':', StringComparison.Ordinal)))
-            return $"The host can't be \"{acl.Host}\". Write a whole IP address, a range such as 10.0.0.0/8, or \"*\".";
+            yield return $"The host can't be \"{acl.Host}\". Write a whole IP address, a range such as 10.0.0.0/8, or \"*\".";
+    }
 
-        AclOperation[] supported = AclOperations.Of(acl.ResourceType);
-        return supported.Contains(acl.Operation)
-            ? FindNameProblem(acl)
-            : $"A {AclText.Word(acl.ResourceType)} has only these operations: {string.Join(", ", supported.Select(AclText.Word))}.";
+    private static IEnumerable<string> FindWhyIdle(Acl acl)
+    {
+        AclOperation[] known = AclOperations.Of(acl.ResourceType);
+        if (!known.Contains(acl.Operation))
+            yield return $"A {AclText.Word(acl.ResourceType)} has only these operations: {string.Join(", ", known.Select(AclText.Word))}.";
+        if (FindNameProblem(acl) is { } problem) yield return problem;
     }
 
     private static string? FindNameProblem(Acl acl) => acl switch
     {
         { ResourceName: "*", PatternType: AclPatternType.Literal } => null,
         { ResourceName: [.., '*'] } =>
-            $"\"{acl.ResourceName}\" is not a pattern. Write \"*\" alone, or the beginning of names with \"prefix: true\".",
+            $"\"{acl.ResourceName}\" is not a pattern. Write \"*\" alone, or the beginning of names with "
+            + "\"prefix: true\" (in a KafkaUser, \"patternType: prefix\").",
         { ResourceType: AclResourceType.Topic } when NewTopic.FindNameProblem(acl.ResourceName) is not null =>
             $"No topic can be called \"{acl.ResourceName}\". Write several as [a, b].",
         { ResourceType: AclResourceType.User } when !acl.ResourceName.Contains(':', StringComparison.Ordinal) =>

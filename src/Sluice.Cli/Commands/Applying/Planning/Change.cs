@@ -1,5 +1,6 @@
 using Sluice.Cli.Commands.Acls;
 using Sluice.Cli.Commands.Applying.Files;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Applying.Planning;
 
@@ -11,8 +12,8 @@ namespace Sluice.Cli.Commands.Applying.Planning;
 /// <param name="After">Null if it is deleted.</param>
 internal abstract record Change(string Kind, string Name, string? Property, string? Before, string? After)
 {
-    /// <summary>The line that asks for it, or 0 for what is pruned.</summary>
-    public int Line { get; init; }
+    /// <summary>The line that asks for it, or the default for what is pruned.</summary>
+    public Place Place { get; init; }
 
     /// <summary>Why the user must agree first, or null.</summary>
     public string? Risk { get; init; }
@@ -30,7 +31,7 @@ internal abstract record Change(string Kind, string Name, string? Property, stri
 
     private static string Describe(ClusterFile.Count? count) => count is null ? "default" : $"{count.Value}";
 
-    private static string? Describe(double? limit) => limit is { } known ? QuotaEntry.FormatLimit(known) : null;
+    private static string? Describe(double? limit) => limit is { } known ? QuotaInput.FormatLimit(known) : null;
 
     private static string DescribeResource(Acl acl) =>
         $"{AclText.Word(acl.ResourceType)} {(acl.PatternType == AclPatternType.Prefixed ? "prefix " : "")}{acl.ResourceName}";

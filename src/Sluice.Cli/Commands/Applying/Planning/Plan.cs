@@ -30,6 +30,13 @@ internal sealed class Plan
         return plan;
     }
 
+    public static Plan Refused(IEnumerable<FileProblem> problems)
+    {
+        var plan = new Plan(Sections.None);
+        plan.Problems.AddRange(problems);
+        return plan;
+    }
+
     public bool Prunes(Sections section) => _pruned.HasFlag(section);
 
     /// <summary>The only way for a deletion into a plan: the user has asked for it, and must still agree.</summary>
@@ -39,5 +46,5 @@ internal sealed class Plan
         else Unlisted[section] = Unlisted.GetValueOrDefault(section) + 1;
     }
 
-    public void Refuse(int line, string message) => Problems.Add(new FileProblem(line, message));
+    public void Refuse(Place place, string message) => Problems.Add(new FileProblem(place, message));
 }

@@ -25,21 +25,21 @@ internal sealed record PresentState
     {
         Settings = Settings is null ? null : Export(ConfigTarget.AllBrokers, Settings),
         Topics = Topics?.Values.Where(static topic => !topic.IsInternal).Select(Export).ToArray(),
-        Acls = Acls?.Select(static acl => new ClusterFile.Rule(0, acl)).ToArray(),
+        Acls = Acls?.Select(static acl => new ClusterFile.Rule(default, acl)).ToArray(),
         Quotas = Quotas?.SelectMany(
-            static quota => quota.Limits, static (quota, limit) => new ClusterFile.Quota(0, quota.Clients, limit.Key, limit.Value))
+            static quota => quota.Limits, static (quota, limit) => new ClusterFile.Quota(default, quota.Clients, limit.Key, limit.Value))
             .ToArray(),
     };
 
     private static ClusterFile.Topic Export(Topic topic) => new(
-        0, topic.Name, new(0, topic.Partitions), topic.Factors is [int factor] ? new(0, factor) : null,
+        default, topic.Name, new(default, topic.Partitions), topic.Factors is [int factor] ? new(default, factor) : null,
         Export(ConfigTarget.Topic(topic.Name), topic.Settings));
 
     private static ClusterFile.Setting[] Export(ConfigTarget target, IReadOnlyDictionary<string, ConfigValue> settings) =>
     [
         .. from setting in settings
            where OwnOrigin.IsOwn(target, setting.Value) && Ownership.IsExported(target, setting.Key, setting.Value)
-           select new ClusterFile.Setting(0, setting.Key, setting.Value.Value!),
+           select new ClusterFile.Setting(default, setting.Key, setting.Value.Value!),
     ];
 
     /// <summary>A topic. It has several replication factors, in ascending order, if its partitions differ or are getting another.</summary>

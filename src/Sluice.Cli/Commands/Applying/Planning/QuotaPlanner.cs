@@ -1,4 +1,5 @@
 using Sluice.Cli.Commands.Applying.Files;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Applying.Planning;
 
@@ -13,18 +14,11 @@ internal static class QuotaPlanner
         {
             double? before = unlisted.Remove((quota.Clients, quota.Name), out double limit) ? limit : null;
             if (before == quota.Limit) continue;
-            if (before is null && FindSlip(quota.Clients) is { } slip) plan.Refuse(quota.Line, slip);
-            else plan.Changes.Add(new Change.SetQuota(quota.Clients, quota.Name, before, quota.Limit) { Line = quota.Line });
+            if (before is null && QuotaInput.FindSlip(quota.Clients) is { } slip) plan.Refuse(quota.Place, slip);
+            else plan.Changes.Add(new Change.SetQuota(quota.Clients, quota.Name, before, quota.Limit) { Place = quota.Place });
         }
 
         foreach (var (key, limit) in unlisted.OrderBy(static quota => quota.Key.ToString(), StringComparer.Ordinal))
             plan.AddDeletion(Sections.Quotas, new Change.SetQuota(key.Clients, key.Name, limit, Limit: null));
-    }
-
-    /// <summary>With the habits of ACLs, a quota would be stored and limit nobody.</summary>
-    private static string? FindSlip(QuotaClients clients)
-    {
-        if (clients.User == "*" || clients.ClientId == "*") return "Quotas know no *. Write <default> for all that have none of their own.";
-        return clients.User?.StartsWith("User:", StringComparison.Ordinal) == true ? "Leave out \"User:\" in the user of a quota." : null;
     }
 }

@@ -11,4 +11,5 @@ internal enum Sections
     Settings = 2,
     Acls = 4,
     Quotas = 8,
+    All = Topics | Settings | Acls | Quotas,
 }

@@ -15,9 +15,9 @@ internal static class SettingPlanner
         foreach (ClusterFile.Setting setting in wanted)
         {
             ConfigValue? before = present.GetValueOrDefault(setting.Name);
-            if (FindProblem(target, setting, before) is { } problem) plan.Refuse(setting.Line, problem);
+            if (FindProblem(target, setting, before) is { } problem) plan.Refuse(setting.Place, problem);
             else if (!IsSet(target, setting, before))
-                plan.Changes.Add(ToChange(target, ConfigChange.Set(setting.Name, setting.Value), before) with { Line = setting.Line });
+                plan.Changes.Add(ToChange(target, ConfigChange.Set(setting.Name, setting.Value), before) with { Place = setting.Place });
         }
 
         foreach (string name in present.Keys.Except(wanted.Select(static setting => setting.Name)).Order(StringComparer.Ordinal))

@@ -17,10 +17,10 @@ internal static class TopicPlanner
         foreach (ClusterFile.Topic topic in file.Topics!)
         {
             if (Ownership.IsOfCoordinator(topic.Name))
-                plan.Refuse(topic.Line, $"The cluster itself manages the topic \"{topic.Name}\". Remove it from the file.");
+                plan.Refuse(topic.Place, $"The cluster itself manages the topic \"{topic.Name}\". Remove it from the file.");
             else if (present.TryGetValue(topic.Name, out PresentState.Topic? before)) AddChanges(plan, topic, before);
             else if (alike[ToMetricName(topic.Name)].FirstOrDefault(name => name != topic.Name) is { } other)
-                plan.Refuse(topic.Line, $"\"{topic.Name}\" collides with \"{other}\", because metrics don't tell . from _. Rename it.");
+                plan.Refuse(topic.Place, $"\"{topic.Name}\" collides with \"{other}\", because metrics don't tell . from _. Rename it.");
             else AddCreation(plan, topic);
         }
 
@@ -34,21 +34,21 @@ internal static class TopicPlanner
         foreach (ClusterFile.Setting setting in topic.Settings)
         {
             if (SettingPlanner.FindProblem(ConfigTarget.Topic(topic.Name), setting, present: null) is { } problem)
-                plan.Refuse(setting.Line, problem);
+                plan.Refuse(setting.Place, problem);
         }
-        plan.Changes.Add(new Change.CreateTopic(topic) { Line = topic.Line });
+        plan.Changes.Add(new Change.CreateTopic(topic) { Place = topic.Place });
     }
 
     private static void AddChanges(Plan plan, ClusterFile.Topic topic, PresentState.Topic before)
     {
         if (topic.Partitions?.Value < before.Partitions)
         {
-            plan.Refuse(topic.Partitions.Line, $"The topic \"{topic.Name}\" has {before.Partitions} partitions, and none can be removed. "
+            plan.Refuse(topic.Partitions.Place, $"The topic \"{topic.Name}\" has {before.Partitions} partitions, and none can be removed. "
                 + "Write that number, or copy the records into a new topic.");
         }
         if (topic.Partitions?.Value > before.Partitions)
         {
-            plan.Changes.Add(new Change.AddPartitions(before, topic.Partitions.Value) { Line = topic.Partitions.Line });
+            plan.Changes.Add(new Change.AddPartitions(before, topic.Partitions.Value) { Place = topic.Partitions.Place });
             if (before.Settings.GetValueOrDefault("cleanup.policy")?.Value?.Contains("compact", StringComparison.Ordinal) == true)
                 plan.Warnings.Add($"Most keys of \"{topic.Name}\" move to another partition. Compaction never replaces their old values.");
         }
@@ -56,7 +56,7 @@ internal static class TopicPlanner
         {
             string loss = $"This deletes all but {HumanText.FormatCount(factor, "replica")} of each partition of \"{topic.Name}\".";
             plan.Changes.Add(
-                new Change.SetReplicas(before, factor) { Line = topic.Replicas.Line, Risk = factor < before.Factors[^1] ? loss : null });
+                new Change.SetReplicas(before, factor) { Place = topic.Replicas.Place, Risk = factor < before.Factors[^1] ? loss : null });
         }
         SettingPlanner.Add(plan, ConfigTarget.Topic(topic.Name), topic.Settings, before.Settings);
     }
@@ -69,7 +69,7 @@ internal static class TopicPlanner
             string name = $"topic \"{topic.Name}\"";
             if (Ownership.HoldsApplicationState(topic.Name)) spared.Add(topic.Name);
             else if (plan.Prunes(Sections.Topics) && topic.Settings.GetValueOrDefault(Protection)?.Value == "true")
-                plan.Refuse(0, $"The {name} is not in the file, but has {Protection}=true. List it, or first set that to false.");
+                plan.Refuse(default, $"The {name} is not in the file, but has {Protection}=true. List it, or first set that to false.");
             else plan.AddDeletion(Sections.Topics, new Change.DeleteTopic(topic) { Risk = $"This deletes the {name} with its records." });
         }
 
