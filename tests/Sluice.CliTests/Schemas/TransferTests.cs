@@ -263,7 +263,10 @@ public sealed class TransferTests(SchemaCluster sluice, TransferTests.OtherClust
         string import = $"topic import {topic} --format csv --encode";
 
         Assert.Contains("'day'", sluice.Run(import, "id,day\n1,45322", ExitCode.Failed).Error);
-        Assert.Matches("(?s)rounded.*--key-schema", sluice.Run($"{import} --key-field id", "id,day\n4.00638E+12,2024-01-31").Error);
+        const string Rounded = "id,day\n4.00638E+12,2024-01-31";
+        Assert.Contains("rounded", sluice.Run(import, Rounded).Error);
+        Assert.Contains("--keep-rounded", sluice.Run($"{import} --key-field id", Rounded, ExitCode.Failed).Error);
+        Assert.Contains("--key-schema", sluice.Run($"{import} --key-field id --keep-rounded", Rounded).Error);
     }
 
     [Theory]

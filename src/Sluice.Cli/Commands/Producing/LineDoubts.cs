@@ -1,3 +1,4 @@
+using System.Text.Unicode;
 using Sluice.Inspection.Records.Writing;
 
 namespace Sluice.Cli.Commands.Producing;
@@ -5,6 +6,9 @@ namespace Sluice.Cli.Commands.Producing;
 /// <summary>Notices input whose lines are probably not meant to be records of their own.</summary>
 internal static class LineDoubts
 {
+    /// <summary>Logs have control characters for their colors, so of those only a zero counts.</summary>
+    public static bool IsBinary(ReadOnlySpan<byte> line) => line.Contains((byte)0) || !Utf8.IsValid(line);
+
     /// <summary>Returns a warning, or null.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="path">The file, or null for standard input.</param>

@@ -16,6 +16,9 @@ internal sealed class CopyTarget(CommandRun run, IAdminClient ofSource, IAdminCl
     /// <summary>These decide which records stay, so the target gets them also where the source has them from its cluster.</summary>
     private static readonly string[] Inherited = ["cleanup.policy", "retention.ms", "retention.bytes", "max.message.bytes"];
 
+    /// <summary>The settings of a target that a dry run has not created, or null.</summary>
+    public IReadOnlyDictionary<string, string>? PlannedSettings { get; private set; }
+
     /// <summary>Returns the target. In a dry run, it may not exist.</summary>
     public async Task<TopicDescription> FindAsync(TopicDescription source, string name, ReadingPlan plan)
     {
@@ -60,6 +63,7 @@ internal sealed class CopyTarget(CommandRun run, IAdminClient ofSource, IAdminCl
         }
         run.Say($"{(run.IsDryRun ? "Would create" : "Created")} the topic \"{name}\" with "
             + $"{HumanText.FormatCount(topic.Partitions, "partition")} and {HumanText.FormatCount(replicas, "replica")}.");
+        if (run.IsDryRun) PlannedSettings = settings;
         await UndoHints.WarnOfNamesakesAsync(run, ofTarget, [name]);
         return run.IsDryRun ? source with { Name = name } : (await FreshTopic.DescribeAsync(ofTarget, name, Patience)).EnsureSuccess();
     }

@@ -15,6 +15,7 @@ internal sealed class FileImport(CommandRun run, string topic, RecordEncoder enc
     private const int Sequence = 0;
 
     private Func<string> _describePlace = static () => "";
+    private long _checkedRows;
     private long _rows;
     private bool _hasCheckedSubject;
     private bool _hasCheckedKeys;
@@ -30,10 +31,16 @@ internal sealed class FileImport(CommandRun run, string topic, RecordEncoder enc
     {
         CancellationToken stop = run.Terminal.ListenForStop();
         CommandFailedException? failure = null;
+        ImportSource[] sources = [.. files.Select(file => new ImportSource(file, run.Terminal))];
         try
         {
-            using IDisposable waiting = run.Terminal.Waits.For(() => "the input or the cluster", progress: () => _rows + sender.Delivered);
-            foreach (string file in files.TakeWhile(_ => !sender.HasFailed)) await ImportAsync(file, stop);
+            using IDisposable waiting =
+                run.Terminal.Waits.For(() => "the input or the cluster", progress: () => _checkedRows + _rows + sender.Delivered);
+            foreach (ImportSource source in sources) await CheckGuessesAsync(source, stop);
+            foreach (ImportSource source in sources.TakeWhile(_ => !sender.HasFailed))
+            {
+                using (source) await ImportAsync(source, stop);
+            }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -44,6 +51,10 @@ internal sealed class FileImport(CommandRun run, string topic, RecordEncoder enc
             CommandFailedException? known =
                 e is KafkaException refusal and not SchemaRegistryException ? TransferSender.Explain(refusal.Error) : Failures.Explain(e);
             failure = new($"{_describePlace()}: {known?.Message ?? e.Message}") { Code = known?.Code ?? ExitCode.Failed };
+        }
+        finally
+        {
+            foreach (ImportSource source in sources) source.Dispose();
         }
         await sender.FlushAsync(run);
         return Summarize(failure);
@@ -75,30 +86,47 @@ internal sealed class FileImport(CommandRun run, string topic, RecordEncoder enc
         return code != ExitCode.Ok && sender.Delivered > 0 ? ExitCode.PartlyDone : code;
     }
 
-    private async Task ImportAsync(string path, CancellationToken stop)
+    /// <summary>
+    /// Reads a file before anything is written, because its last row can show that the first was misread. A row that is merely wrong ends
+    /// this, since the import will end there too.
+    /// </summary>
+    private async Task CheckGuessesAsync(ImportSource source, CancellationToken stop)
     {
-        string name = path == "-" ? "standard input" : path;
+        _describePlace = () => source.Name;
+        if (Form is null || !await source.TryKeepAsync(Form, stop)) return;
+        RecordFileReader reader = source.OpenReader(Form with { Warn = static _ => { } });
+        _describePlace = () => $"{source.Name}, line {reader.Line}";
+        try
+        {
+            while (reader.MayGuess && await reader.ReadAsync(stop) is not null) _checkedRows++;
+        }
+        catch (FormatException wrong) when (wrong is not DoubtfulGuessException)
+        {
+            // The import names it.
+        }
+        _describePlace = () => source.Name;
+        reader.Finish();
+        source.Rewind();
+    }
+
+    private async Task ImportAsync(ImportSource source, CancellationToken stop)
+    {
+        string name = source.Name;
         _describePlace = () => name;
         if (Form is null)
         {
-            byte[] content = path == "-" ? InputFile.ReadStream(run.Terminal.Input) : InputFile.ReadAllBytes(path);
-            await TakeAsync(WrittenRecord.OfBytes(null, content), isValue: true, stop);
+            await TakeAsync(WrittenRecord.OfBytes(null, source.ReadAllBytes()), isValue: true, stop);
             return;
         }
-        await using FileStream? file = path == "-" ? null : InputFile.Open(path);
-        var text = new Utf8Input(file ?? run.Terminal.Input);
-
-        // A read from a pipe can't be canceled.
-        var rows = new RowReader((into, token) => new(Task.Run(() => text.Read(into.Span), token).WaitAsync(token)));
-        var reader = new RecordFileReader(path, rows, Form);
+        RecordFileReader reader = source.OpenReader(Form);
         _describePlace = () => $"{name}, line {reader.Line}{(_rows > 0 ? $" (row {_rows + 1})" : "")}";
-        long? size = file is { CanSeek: true } ? file.Length : null;
+        long? size = source.Size;
         using var bar = new ProgressBar(run.Terminal, size is null ? HumanText.FormatCount : HumanText.FormatSize);
         for (long first = _rows; !sender.HasFailed && await reader.ReadAsync(stop) is { } row;)
         {
             if (_rows == 0) run.Say($"Reading {name} as {reader.Description}.");
             await TakeAsync(row, reader.Content == RowContent.Values, stop);
-            if (run.Terminal.IsErrorInteractive) bar.Show(size is null ? _rows - first : file!.Position, size);
+            if (run.Terminal.IsErrorInteractive) bar.Show(size is null ? _rows - first : source.Position, size);
         }
     }
 

@@ -38,18 +38,35 @@ internal sealed class TargetOptions
     }
 
     /// <summary>Returns a sender that takes records as large as the topic does.</summary>
-    public async Task<TransferSender> OpenAsync(CommandRun run, ChosenCluster cluster, KafkaClient client, TopicDescription topic)
+    public async Task<TransferSender> OpenAsync(
+        CommandRun run, ChosenCluster cluster, KafkaClient client, TopicDescription topic,
+        IReadOnlyDictionary<string, string>? plannedSettings = null)
     {
-        var settings = (await client.Admin.DescribeConfigsAsync([ConfigTarget.Topic(topic.Name)]))[0].Value;
-        _ = int.TryParse(settings?.GetValueOrDefault("max.message.bytes")?.Value, out int limit);
+        bool exists = plannedSettings is null;
+        var settings = exists ? (await client.Admin.DescribeConfigsAsync([ConfigTarget.Topic(topic.Name)]))[0].Value : null;
+        string? FindSetting(string name) => settings?.GetValueOrDefault(name)?.Value ?? plannedSettings?.GetValueOrDefault(name);
+        _ = int.TryParse(FindSetting("max.message.bytes"), out int limit);
 
         // The topic's limit holds for what is compressed, and that of the producer for what is not.
         int requestBytes = Math.Clamp(limit, UsualBufferBytes / 2, MaxRequestBytes);
         bool isChosen = cluster.Properties.Values.ContainsKey("max.request.size") || cluster.Properties.Values.ContainsKey("buffer.memory");
         ProducerConfig? config = isChosen ? null : new() { MaxRequestSize = requestBytes, BufferMemory = 2 * requestBytes };
-        var producer = run.IsDryRun ? null : client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>(config);
-        return new TransferSender(producer, topic, Sending.ReadRate(run))
+
+        // A dry run has a producer too, which checks its settings.
+        var producer = client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>(config);
+        DryRunRules? rules = null;
+        if (run.IsDryRun)
         {
+            ProducerConfig chosen = cluster.Properties.CreateConfig<ProducerConfig>().Config;
+            chosen.MaxRequestSize = config?.MaxRequestSize ?? chosen.MaxRequestSize;
+            rules = new DryRunRules(topic, FindSetting, chosen, TimeProvider.System);
+            if (exists) rules.CheckTopic();
+            if (exists && settings is null) run.Warn($"The settings of \"{topic.Name}\" can't be read, so its limits are not checked.");
+        }
+        return new TransferSender(run.IsDryRun ? null : producer, topic, Sending.ReadRate(run))
+        {
+            Rules = rules,
+            Partitioning = exists ? PartitionerWatch.Create(run, cluster, client.Admin, topic) : null,
             KeepsPartitions = !Repartitions(run),
             KeepsTimes = !GivesNewTimes(run),
             StampsOwnTimes = settings?.GetValueOrDefault("message.timestamp.type")?.Value == "LogAppendTime",

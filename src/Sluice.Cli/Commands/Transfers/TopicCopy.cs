@@ -68,7 +68,7 @@ internal sealed class TopicCopy : FriendlyCommand
         using var schemas = new TargetSchemas(run, to, writer.Admin, target.Name);
         await using var registry = new ChosenRegistry(run);
         await using var decoding = new RecordDecoding(run, choice.Keys, choice.Values);
-        TransferSender sender = await _target.OpenAsync(run, to, writer, target);
+        TransferSender sender = await _target.OpenAsync(run, to, writer, target, targets.PlannedSettings);
         var copier = new RecordCopier(run, target.Name, sender, _source.IsRaw(run) ? null : schemas.Translator)
         {
             SourceRegistry = changesRegistry ? registry : null,

@@ -42,6 +42,7 @@ internal sealed class TopicImport : FriendlyCommand
         HelpName = "N", Description = "Leaves out the first N rows, to go on after a failure. A heading is no row.",
     };
 
+    private readonly GuessOptions _guesses = new();
     private readonly TargetOptions _target = new();
     private readonly EncodingOptions _encoding = new();
 
@@ -50,12 +51,14 @@ internal sealed class TopicImport : FriendlyCommand
     {
         Add(_topic);
         Add(_files);
-        foreach (Option option in (Option[])[_format, _rows, _keyField, _skip, .. _target.All, .. _encoding.All]) Add(option);
+        foreach (Option option in (Option[])[_format, _rows, _keyField, _skip, .. _guesses.All, .. _target.All, .. _encoding.All])
+            Add(option);
         Examples =
         [
             new("Import what 'sluice topic export' has written", "sluice topic import orders orders.jsonl"),
             new("Check a spreadsheet against the topic's schema",
                 "sluice topic import people people.csv --key-field id --encode --dry-run"),
+            new("Import what Excel has saved on a Korean Windows", "sluice topic import people people.csv --encoding cp949"),
             new("Send each file as one record", "sluice topic import pictures a.png b.png --format whole"),
         ];
     }
@@ -65,26 +68,22 @@ internal sealed class TopicImport : FriendlyCommand
         (FieldEncoding keys, FieldEncoding values) = (_encoding.ReadKeys(run), _encoding.ReadValues(run));
         string[] files = run.Get(_files) is [_, ..] named ? named : ["-"];
         Check(run, files);
+        ImportForm form = _guesses.Read(run, run.Get(_format));
         ChosenCluster cluster = run.ChooseCluster();
         await using KafkaClient client = await _target.ConnectAsync(run, cluster);
         TopicDescription topic = await client.Admin.FindTopicAsync(run.Get(_topic));
         topic.SelectPartitions([], run.Warn);
         using var schemas = new TargetSchemas(run, cluster, client.Admin, topic.Name) { DoubtsAllIds = true };
         EncoderCatalog catalog = schemas.OpenCatalog(_encoding, keys, values);
-        var form = new ImportForm(run.Warn)
+        form = form with
         {
-            Syntax = run.Get(_format) switch
-            {
-                "json" => RowSyntax.Json,
-                "jsonl" or "kcat" => RowSyntax.JsonLines,
-                "csv" => RowSyntax.Csv,
-                "lines" or "values" => RowSyntax.Lines,
-                _ => null,
-            },
+            HasNumberValues = NumberType.Find(values.Type ?? "") is not null,
             Content = run.Get(_rows) is { } rows ? Enum.Parse<RowContent>(rows, ignoreCase: true) : null,
             KeyField = run.Get(_keyField),
             ValueEncoder = catalog.Find(values, MessageComponentType.Value),
         };
+        if (form is { DecimalMark: not null, ValueEncoder: null, HasNumberValues: false })
+            run.Warn("--decimal-mark has no effect, because cells stay text without a schema. --encode uses that of the topic.");
         TransferSender sender = await _target.OpenAsync(run, cluster, client, topic);
         var import = new FileImport(run, topic.Name, new RecordEncoder(topic.Name, catalog, keys, values), sender, schemas)
         {

@@ -35,6 +35,11 @@ internal sealed class TransferSender(
 
     public required ExpiryWatch? Expiry { get; init; }
 
+    public required PartitionerWatch? Partitioning { get; init; }
+
+    /// <summary>Stands in for the producer and the broker in a dry run.</summary>
+    public required DryRunRules? Rules { get; init; }
+
     public long Delivered => Interlocked.Read(ref _delivered);
 
     public TimeSpan Elapsed => _clock.Elapsed;
@@ -77,6 +82,8 @@ internal sealed class TransferSender(
                 + "Set that to CreateTime for now, or add --new-times.");
         }
         Expiry?.Check(record.Timestamp, line: null);
+        Rules?.Check(record);
+        if (Partitioning is not null && record is { Partition: null, Key: { } key }) await Partitioning.CheckAsync(key);
         if (producer is null) _delivered++;
         else await producer.EnqueueAsync(record, _onDelivery ??= OnDelivery, (sequence, place), stop);
         _next[sequence] = place + 1;

@@ -20,6 +20,9 @@ internal sealed class Utf8Input(Stream input)
     private bool _hasBegun;
     private bool _hasEnded;
 
+    /// <summary>The encoding of input that has no byte order mark, or null to leave its bytes as they are.</summary>
+    public Encoding? Unmarked { get; init; }
+
     /// <summary>
     /// True for a line that begins and ends like UTF-16, which Windows PowerShell's <c>&gt;&gt;</c> appends to any file. It could be
     /// binary too, so it is not converted.
@@ -57,6 +60,7 @@ internal sealed class Utf8Input(Stream input)
         // Binary data may begin like a mark too. But then its line ends with a single byte.
         if (TextFile.FindWideEncoding(start) is { } wide && (HasLine(start, wide) || !_hasEnded || (count % 2 == 0 && start[^1] != '\n')))
             _decoder = wide.GetDecoder();
+        else if (!start.StartsWith("\uFEFF"u8)) _decoder = Unmarked?.GetDecoder();
         _ready = _decoder is null ? _piece.AsMemory(0, count) : Convert(_decoder, start);
         while (_ready.Span.StartsWith("\uFEFF"u8)) _ready = _ready[3..];
     }

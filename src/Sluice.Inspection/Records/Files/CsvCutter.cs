@@ -17,7 +17,7 @@ internal sealed class CsvCutter : RowCutter
     /// <summary>True if the file has a space after each separator, which belongs to no cell.</summary>
     public bool SkipsSpaces { get; set; }
 
-    private static ReadOnlySpan<byte> Separators => ",;\t|"u8;
+    public static ReadOnlySpan<byte> Separators => ",;\t|"u8;
 
     public override bool TryCut(ReadOnlySpan<byte> text, bool isFinal, ref int skipped, out int length)
     {
@@ -33,14 +33,23 @@ internal sealed class CsvCutter : RowCutter
         return isFinal && length > 0;
     }
 
-    /// <summary>Chooses the separator that gives the heading most cells.</summary>
-    public void ChooseSeparator(ReadOnlyMemory<byte> heading)
+    /// <summary>Returns how often a row has each of the <see cref="Separators"/> outside of quotes.</summary>
+    public static int[] CountSeparators(ReadOnlySpan<byte> row)
     {
+        var any = new CsvCutter();
         int[] counts = new int[Separators.Length];
-        for (ReadOnlySpan<byte> rest = heading.Span; MeasureCell(rest, out _) is >= 0 and int end && end < rest.Length;
-            rest = rest[(end + 1)..])
-            counts[Separators.IndexOf(rest[end])]++;
-        Separator = Separators[Array.IndexOf(counts, counts.Max())];
+        for (; any.MeasureCell(row, out _) is >= 0 and int end && end < row.Length; row = row[(end + 1)..])
+        {
+            if (Separators.IndexOf(row[end]) is >= 0 and int index) counts[index]++;
+        }
+        return counts;
+    }
+
+    public int CountCells(ReadOnlySpan<byte> row)
+    {
+        int count = 1;
+        for (; MeasureCell(row, out _) is >= 0 and int end && end < row.Length; row = row[(end + 1)..]) count++;
+        return count;
     }
 
     /// <summary>Fills a list with the cells of a row. They are valid until the next call.</summary>
@@ -62,7 +71,7 @@ internal sealed class CsvCutter : RowCutter
     /// <summary>Returns -1 if the cell's quote is still open at the end of the text.</summary>
     private int MeasureCell(ReadOnlySpan<byte> text, out bool isQuoted)
     {
-        int at = text.Length - text.TrimStart((byte)' ').Length;
+        int at = Separator == ' ' ? 0 : text.Length - text.TrimStart((byte)' ').Length;
         isQuoted = text[at..] is [(byte)'"', ..];
         while (isQuoted && text[at..] is [(byte)'"', ..])
         {

@@ -17,53 +17,68 @@ internal sealed partial class CsvRecordReader(ImportForm form)
 {
     public const string Details = "details";
 
-    /// <summary>Where Windows-1252 differs from ISO-8859-1: the characters of the bytes from 0x80 on.</summary>
-    private const string WindowsLetters = "€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008DŽ\u008F\u0090‘’“”•–—˜™š›œ\u009DžŸ";
-
     private static readonly SearchValues<byte> OfEmptyRows = SearchValues.Create(" \t,;|\""u8);
     private static readonly string[] RecordColumns = ["topic", "partition", "offset", "timestamp", "key", "value", "headers", Details];
 
     private readonly List<ReadOnlyMemory<byte>> _cells = [];
     private readonly JsonRecordReader _json = new("The column \"details\" must stay as it was exported.");
     private readonly ArrayBufferWriter<byte> _value = new();
+    private readonly CsvNumbers _numbers = new(form.DecimalMark);
+    private SeparatorGuess? _separatorGuess;
     private string[] _names = [];
     private TextFit[] _fits = [];
     private byte[] _heading = [];
+    private bool _hasRows;
     private bool _hasWarned;
     private bool _hasSeenRounded;
 
-    public CsvCutter Cutter { get; } = new();
+    public CsvCutter Cutter { get; } = new() { Separator = form.Separator };
 
     public RowContent? Content { get; private set; }
 
     public string Description => Content == RowContent.Records ? "records in CSV" : $"values with the fields {string.Join(", ", _names)}";
 
+    private bool GuessesHeading => form is { HeaderLine: null, Columns: null };
+
     /// <summary>Returns null for the heading, and for rows that say nothing.</summary>
     /// <exception cref="FormatException">The row is wrong.</exception>
-    public WrittenRecord? Read(ReadOnlyMemory<byte> row)
+    public WrittenRecord? Read(ReadOnlyMemory<byte> row, long line)
     {
+        if (line < form.HeaderLine) return null;
         if (!Utf8.IsValid(row.Span)) row = ConvertFromWindows(row.Span);
         if (!row.Span.ContainsAnyExcept(OfEmptyRows) || row.Span.SequenceEqual(_heading)) return null;
         if (Content is null)
         {
-            if (!ReadNote(row.Span.Trim((byte)'"'))) ReadHeading(row);
-            return null;
+            if (ReadNote(row.Span.Trim((byte)'"'))) return null;
+            ReadHeading(row);
+            if (_heading is not []) return null;
         }
+        _separatorGuess?.Check(row.Span);
         Cutter.Split(row, _cells);
         if (_cells.Count < _names.Length || _cells.FindLastIndex(static cell => !cell.IsEmpty) >= _names.Length)
         {
             throw new FormatException($"It has {_cells.Count} cells, but the heading names {_names.Length}: {string.Join(", ", _names)}.\n"
-                + "The heading must be the first row, and a cell with a separator needs quotes.");
+                + "A cell with a separator needs quotes. If the heading is misread, add --header-line or --separator.");
         }
-        if (!_hasSeenRounded && row.Span.IndexOf("E+"u8) >= 0) WarnOfRounded();
+        if (!_hasRows && GuessesHeading) HeadingGuess.Compare(_names, _cells.Select(TextOf));
+        _hasRows = true;
+        if (!form.KeepsRounded && row.Span.IndexOf("E+"u8) >= 0) CheckRounded();
         return Content == RowContent.Records ? ReadRecord() : ReadValue();
+    }
+
+    /// <summary>Judges the guesses that a later row could still have settled.</summary>
+    /// <exception cref="DoubtfulGuessException">One is doubtful.</exception>
+    public void Finish()
+    {
+        if (form.HeaderLine is { } line && _heading is []) throw new DoubtfulGuessException($"It has no heading at --header-line {line}.");
+        _separatorGuess?.Finish();
+        _numbers.Finish();
     }
 
     private static string TextOf(ReadOnlyMemory<byte> cell) => Encoding.UTF8.GetString(cell.Span).Trim();
 
     private static void WriteLiteral(Utf8JsonWriter json, ReadOnlySpan<byte> cell)
     {
-        cell = cell.Trim((byte)' ');
         if (Ascii.EqualsIgnoreCase(cell, "true"u8) || Ascii.EqualsIgnoreCase(cell, "false"u8)) json.WriteBooleanValue(cell.Length == 4);
         else if (PlainText.FindJsonFault(cell) is null) json.WriteRawValue(cell, skipInputValidation: true);
         else json.WriteStringValue(cell);
@@ -73,45 +88,57 @@ internal sealed partial class CsvRecordReader(ImportForm form)
     [GeneratedRegex(@"\A[1-9](?:[.,][0-9]{1,5})?E\+[12][0-9]\z")]
     private static partial Regex Rounded();
 
-    private void WarnOfRounded()
+    /// <summary>A measurement can be written so too, but hardly a key or what a schema calls a text.</summary>
+    private void CheckRounded()
     {
-        int index = _cells.FindIndex(static cell => Rounded().IsMatch(TextOf(cell)));
-        if (index < 0) return;
-        _hasSeenRounded = true;
-        form.Warn($"The column \"{_names[index]}\" has {TextOf(_cells[index])}. A spreadsheet has probably rounded a long number.\n"
-            + "Its digits are lost in this file. Open the original with that column as text.");
+        for (int i = 0; i < _names.Length; i++)
+        {
+            if (!Rounded().IsMatch(TextOf(_cells[i]))) continue;
+            string problem = $"The column \"{_names[i]}\" has {TextOf(_cells[i])}. A spreadsheet has probably rounded a long number.\n"
+                + "Its digits are lost in this file. Open the original with that column as text.";
+            bool isKey = _names[i] == (Content == RowContent.Records ? "key" : form.KeyField);
+            bool isText = Content == RowContent.Values && form.ValueEncoder is not null && _fits[i] is TextFit.Text or TextFit.OptionalText;
+            if (isKey || isText) throw new DoubtfulGuessException($"{problem} --keep-rounded takes it as it is.");
+            if (!_hasSeenRounded) form.Warn(problem);
+            _hasSeenRounded = true;
+        }
     }
 
     private ReadOnlyMemory<byte> ConvertFromWindows(ReadOnlySpan<byte> row)
     {
-        if (!_hasWarned) form.Warn("The file is not UTF-8, and is read as Windows-1252. In another encoding, its letters become wrong.");
+        string text = FileEncoding.Western.GetString(row);
+        if (form.Encoding is not null || !FileEncoding.LooksWestern(text))
+            throw new DoubtfulGuessException($"The file is not UTF-8.\n{FileEncoding.Advice}");
+        if (!_hasWarned) form.Warn("The file is not UTF-8. Its words fit Windows-1252, so it is read as that. --encoding names another.");
         _hasWarned = true;
-        return Encoding.UTF8.GetBytes(
-            [.. row.ToArray().Select(static code => code is >= 0x80 and < 0xA0 ? WindowsLetters[code - 0x80] : (char)code)]);
+        return Encoding.UTF8.GetBytes(text);
     }
 
     /// <summary>Returns true for what Excel and PowerShell put before the heading, and for a comment there.</summary>
     private bool ReadNote(ReadOnlySpan<byte> row)
     {
-        if (row is [(byte)'#', ..]) return !row.TrimEnd(",;\t\""u8).ContainsAny(",;\t|"u8);
+        if (row is [(byte)'#', ..]) return GuessesHeading && !row.TrimEnd(",;\t\""u8).ContainsAny(",;\t|"u8);
         if (!row.StartsWith("sep="u8) || row.Length != "sep=;".Length) return false;
-        Cutter.Separator = row[^1];
+        Cutter.Separator = form.Separator ?? row[^1];
         return true;
     }
 
     private void ReadHeading(ReadOnlyMemory<byte> row)
     {
-        if (Cutter.Separator is null) Cutter.ChooseSeparator(row);
+        if (Cutter.Separator is null) _separatorGuess = new SeparatorGuess(row.Span);
+        byte separator = Cutter.Separator ??= _separatorGuess!.Separator;
+        if (form.Columns is null || form.HeaderLine is not null) _heading = row.ToArray();
         Cutter.Split(row, _cells);
-        _heading = row.ToArray();
-        Cutter.SkipsSpaces = _cells.Count > 1 && row.Span.Count([Cutter.Separator!.Value, (byte)' ']) >= _cells.Count - 1;
-        _names = [.. _cells.Select(TextOf)];
+        Cutter.SkipsSpaces = _cells.Count > 1 && row.Span.Count([separator, (byte)' ']) >= _cells.Count - 1;
+        _numbers.IsSeparatedByCommas = separator == ',' && _cells.Count > 1;
+        _names = form.Columns ?? [.. _cells.Select(TextOf)];
         _names = _names[..(Array.FindLastIndex(_names, static name => name is not "") + 1)];
+        if (GuessesHeading) HeadingGuess.Check(_names);
         foreach ((int index, string name) in _names.Index())
         {
-            if (name is "" || double.TryParse(name, CultureInfo.InvariantCulture, out _) && name.Any(char.IsAsciiDigit))
-                throw new FormatException($"The first row must name the columns, but its cell {index + 1} is \"{name}\".");
-            if (Array.IndexOf(_names, name) < index) throw new FormatException($"The heading names \"{name}\" twice.");
+            if (name is not "" && Array.IndexOf(_names, name) == index) continue;
+            string problem = name is "" ? $"Column {index + 1} has no name." : $"The heading names \"{name}\" twice.";
+            throw new DoubtfulGuessException($"{problem}\n{HeadingGuess.Advice} With both, the names replace the heading.");
         }
         string[] lower = [.. _names.Select(static name => name.ToLowerInvariant())];
         if (form.ChooseContent(lower) == RowContent.Records)
@@ -121,7 +148,8 @@ internal sealed partial class CsvRecordReader(ImportForm form)
             (_names, Content) = (lower, RowContent.Records);
             return;
         }
-        if (form.KeyField is { } key && !_names.Contains(key)) throw new FormatException($"No column is called \"{key}\".");
+        if (form.KeyField is { } key && !_names.Contains(key))
+            throw new FormatException($"No column is called \"{key}\". The columns are: {string.Join(", ", _names)}.");
         _fits = [.. _names.Select(name => form.ValueEncoder?.FindFit(name) ?? TextFit.Text)];
         Content = RowContent.Values;
     }
@@ -149,6 +177,7 @@ internal sealed partial class CsvRecordReader(ImportForm form)
         ReadOnlyMemory<byte> cell = isGuarded ? SpreadsheetText.Unguard(Cell(name)) : Cell(name);
         bool isNull = cell.IsEmpty && (name == "key" ? details.Cell != "empty" : details.Cell == "null");
         if (isNull) return default;
+        if (name == "value" && form.HasNumberValues && !isGuarded) cell = _numbers.Read(cell.Span, name, isTyped: true).ToArray();
         if (details.Cell != "base64") return details with { Bytes = cell, Json = cell };
         try
         {
@@ -171,7 +200,7 @@ internal sealed partial class CsvRecordReader(ImportForm form)
                 if (_cells[i].IsEmpty && _fits[i] != TextFit.Text) continue;
                 json.WritePropertyName(_names[i]);
                 if (_fits[i] is TextFit.Text or TextFit.OptionalText) json.WriteStringValue(_cells[i].Span);
-                else WriteLiteral(json, _cells[i].Span);
+                else WriteLiteral(json, _numbers.Read(_cells[i].Span.Trim((byte)' '), _names[i], isTyped: _fits[i] == TextFit.Mixed));
             }
             json.WriteEndObject();
         }

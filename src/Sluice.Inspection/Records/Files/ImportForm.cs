@@ -1,3 +1,4 @@
+using System.Text;
 using Sluice.Inspection.Schemas;
 
 namespace Sluice.Inspection.Records.Files;
@@ -9,6 +10,29 @@ internal sealed record ImportForm(Action<string> Warn)
     public RowSyntax? Syntax { get; init; }
 
     public RowContent? Content { get; init; }
+
+    /// <summary>A byte order mark wins over it. What it can't decode must become <see cref="FileEncoding.Undecodable"/>.</summary>
+    public Encoding? Encoding { get; init; }
+
+    /// <summary>One of the given flags that only CSV has, or null.</summary>
+    public string? CsvFlag { get; init; }
+
+    public byte? Separator { get; init; }
+
+    /// <summary>A point or a comma.</summary>
+    public char? DecimalMark { get; init; }
+
+    /// <summary>True if each value is to be written as one number.</summary>
+    public bool HasNumberValues { get; init; }
+
+    /// <summary>The line of the heading. Those before it are left out.</summary>
+    public int? HeaderLine { get; init; }
+
+    /// <summary>The names of the columns. Without a <see cref="HeaderLine"/>, the file then has no heading.</summary>
+    public string[]? Columns { get; init; }
+
+    /// <summary>True if keys and texts such as 4.00638E+12 are meant.</summary>
+    public bool KeepsRounded { get; init; }
 
     /// <summary>The field of each value that is also its key, or null.</summary>
     public string? KeyField { get; init; }

@@ -23,6 +23,9 @@ internal sealed class RecordFileReader(string name, RowReader rows, ImportForm f
     /// <summary>It is known after the first row.</summary>
     public RowContent? Content => _csv?.Content ?? _content;
 
+    /// <summary>False once the rows are known to be records in JSON, which leave nothing to guess.</summary>
+    public bool MayGuess => _content != RowContent.Records;
+
     /// <summary>Says how the file is understood, after its first row.</summary>
     public string Description => _csv?.Description ?? (_syntax == RowSyntax.Lines ? "a value in each line"
         : _content == RowContent.Records ? "records in JSON" : "values in JSON");
@@ -34,10 +37,15 @@ internal sealed class RecordFileReader(string name, RowReader rows, ImportForm f
         if (_syntax is null) Begin((await rows.PeekAsync(stop)).Span);
         while (await rows.ReadAsync(stop) is { } row)
         {
-            if ((_csv is null ? ReadRow(row) : _csv.Read(row)) is { } record) return record;
+            if (form.Encoding is not null && row.Span.IndexOf(FileEncoding.UndecodableBytes) >= 0)
+                throw new DoubtfulGuessException($"It has bytes that the named encoding lacks.\n{FileEncoding.Advice}");
+            if ((_csv is null ? ReadRow(row) : _csv.Read(row, rows.Line)) is { } record) return record;
         }
         return null;
     }
+
+    /// <inheritdoc cref="CsvRecordReader.Finish"/>
+    public void Finish() => _csv?.Finish();
 
     /// <summary>Lines of arrays begin like one array, but something follows the first.</summary>
     private static bool IsOneArray(ReadOnlySpan<byte> start)
@@ -69,8 +77,10 @@ internal sealed class RecordFileReader(string name, RowReader rows, ImportForm f
         if (start is [0x1F, 0x8B, ..] or [(byte)'P', (byte)'K', 3, 4, ..])
             throw new FormatException("The file is compressed, or is a workbook. Unpack it, or save it as CSV.");
         if (start is [not 0, 0, not 0, 0, ..] or [0, not 0, 0, not 0, ..])
-            throw new FormatException("The file seems to be UTF-16 without the mark of that. Save it as UTF-8.");
+            throw new DoubtfulGuessException($"The file seems to be UTF-16.\nAdd --encoding utf-16{(start[0] == 0 ? "be" : "le")}.");
         _syntax = form.Syntax ?? GuessSyntax(start);
+        if (_syntax != RowSyntax.Csv && form.CsvFlag is { } flag)
+            throw new DoubtfulGuessException($"The file seems to be JSON, but {flag} is for CSV.\nLeave that out, or add --format csv.");
         if (_syntax == RowSyntax.Csv) rows.Cutter = (_csv = new CsvRecordReader(form)).Cutter;
         else if (_syntax == RowSyntax.Lines) _content = RowContent.Values;
         else rows.Cutter = new JsonCutter(_syntax == RowSyntax.Json && IsOneArray(start));
@@ -81,6 +91,7 @@ internal sealed class RecordFileReader(string name, RowReader rows, ImportForm f
         ".CSV" or ".TSV" => RowSyntax.Csv,
         ".JSONL" or ".NDJSON" => RowSyntax.JsonLines,
         ".JSON" => RowSyntax.Json,
+        _ when form.CsvFlag is not null && start is not [(byte)'{', ..] => RowSyntax.Csv,
         _ when start is [] or [(byte)'{' or (byte)'[', ..] => RowSyntax.Json,
         _ when start.StartsWith("topic"u8) && start[6..].StartsWith("partition"u8) => RowSyntax.Csv,
         _ => throw new FormatException("Neither its name nor its start tells the format of the file.\nAdd --format csv, lines or whole."),
@@ -89,7 +100,7 @@ internal sealed class RecordFileReader(string name, RowReader rows, ImportForm f
     private WrittenRecord? ReadRow(ReadOnlyMemory<byte> row)
     {
         if ((_content ??= form.ChooseContent(ListNames(row.Span))) == RowContent.Records) return _json.Read(row);
-        if (!Utf8.IsValid(row.Span)) throw new FormatException("It is not UTF-8. Save the file as that.");
+        if (!Utf8.IsValid(row.Span)) throw new DoubtfulGuessException($"It is not UTF-8.\n{FileEncoding.Advice}");
         if (_syntax != RowSyntax.Lines && row.Span.ContainsAny("\r\n"u8)) row = Compact(row.Span);
         return WrittenRecord.OfBytes(form.KeyField is { } field ? FindKey(row, field) : default(ReadOnlyMemory<byte>?), row);
     }

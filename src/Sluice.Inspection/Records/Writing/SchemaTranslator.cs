@@ -64,10 +64,15 @@ internal sealed class SchemaTranslator(string topic, RegistryAccess access, Acti
     /// <exception cref="FormatException">The topic's subject doesn't allow the schema.</exception>
     public WriterSchemaId Translate(
         WriterSchemaId id, RegistrySchema schema, IEnumerable<RegistrySchema> earlier, MessageComponentType part) =>
-        IsDryRun ? id : Wait(async registry =>
+        Wait(async registry =>
         {
             if (schema.NeedsEncryption) throw new FormatException($"The schema {id} has a rule for encryption, which can't be copied.");
             string subject = SchemaChoice.SubjectOf(topic, part);
+            if (IsDryRun)
+            {
+                await RehearseAsync(registry, subject, schema);
+                return id;
+            }
             if (await IsOwnAsync(registry, subject))
             {
                 foreach (RegistrySchema version in earlier) await AddToTopicAsync(registry, subject, version);
@@ -111,6 +116,41 @@ internal sealed class SchemaTranslator(string topic, RegistryAccess access, Acti
     /// <summary>A subject that has only this schema, for one that can't be a version of the subject whose name it had.</summary>
     private static string SideSubject(string subject, RegistrySchema schema) => $"{subject}-{SchemaDefinition.Fingerprint(schema)}";
 
+    private static FormatException Incompatible(string subject, Exception? cause) => new(
+        $"Its schema is not compatible with those of \"{subject}\", so the topic's readers would fail.\n"
+        + $"To allow it, run 'sluice schema compatibility {subject} --set none' for the target.", cause);
+
+    /// <summary>Does what <see cref="LinkAsync"/> does, but returns null where that would register something.</summary>
+    private async Task<RegistrySchema?> TryLinkAsync(SchemaRegistryClient registry, RegistrySchema schema)
+    {
+        List<SchemaReference> references = [];
+        foreach ((SchemaReference reference, RegistrySchema used) in schema.References.Zip(schema.Referenced))
+        {
+            if (!_references.TryGetValue(used, out SchemaReference? here))
+            {
+                if (await TryLinkAsync(registry, used) is not { } linked) return null;
+                if (await TryAsync(registry.FindAsync(reference.Subject, linked)) is not { } found) return null;
+                _references[used] = here = reference with { Version = found.Version };
+            }
+            references.Add(here with { Name = reference.Name });
+        }
+        return schema with { References = references };
+    }
+
+    /// <summary>Fails where <see cref="AddToTopicAsync"/> would, and registers nothing.</summary>
+    private async Task RehearseAsync(SchemaRegistryClient registry, string subject, RegistrySchema schema)
+    {
+        if (await IsOwnAsync(registry, subject)) return;
+        if (await TryLinkAsync(registry, schema) is not { } linked)
+        {
+            say($"The dry run can't compare a schema with those of \"{subject}\", because its references are not registered yet.");
+            return;
+        }
+        bool isRegistered = await TryAsync(registry.FindAsync(subject, linked)) is not null
+            || await TryAsync(registry.FindAsync(SideSubject(subject, schema), linked)) is not null;
+        if (!isRegistered && await registry.Subjects.CheckAsync(subject, linked) is [_, ..]) throw Incompatible(subject, null);
+    }
+
     private async Task<bool> IsOwnAsync(SchemaRegistryClient registry, string subject) => _created.ContainsKey(subject)
         || (await TryAsync(registry.Subjects.ListVersionsAsync(subject)) is null && _created.TryAdd(subject, 0));
 
@@ -128,8 +168,7 @@ internal sealed class SchemaTranslator(string topic, RegistryAccess access, Acti
             // The source had another compatibility, or a subject for each type. In a subject that was there before, readers rely on it.
             if (_created.ContainsKey(subject) || await TryAsync(registry.FindAsync(side, linked)) is not null)
                 return (side, await AddAsync(registry, side, linked));
-            throw new FormatException($"Its schema is not compatible with those of \"{subject}\", so the topic's readers would fail.\n"
-                + $"To allow it, run 'sluice schema compatibility {subject} --set none' for the target.", refusal);
+            throw Incompatible(subject, refusal);
         }
     }
 

@@ -1,0 +1,84 @@
+using System.CommandLine;
+using System.Text;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Inspection.Records.Files;
+
+namespace Sluice.Cli.Commands.Transfers;
+
+/// <summary>The flags that decide what an import would otherwise guess about its files.</summary>
+internal sealed class GuessOptions
+{
+    private readonly Option<string?> _encoding = new("--encoding")
+    {
+        HelpName = "NAME",
+        Description = "The encoding of files without a byte order mark, such as cp949, shift_jis or cp1250. "
+            + "Default: UTF-8, or Windows-1252 for CSV whose words fit that.",
+    };
+
+    private readonly Option<string?> _separator = new("--separator", "--delimiter")
+    {
+        HelpName = "CHARACTER", Description = "What stands between the cells of CSV, such as ';' or tab. Default: by the first row.",
+    };
+
+    private readonly Option<string?> _decimalMark = new Option<string?>("--decimal-mark")
+    {
+        HelpName = "MARK", Description = "point for 1,234.5 or comma for 1.234,5, where a schema takes cells as numbers.",
+    }.AcceptOnlyFromAmong("point", "comma", ".", ",");
+
+    private readonly Option<int?> _headerLine = new("--header-line")
+    {
+        HelpName = "N", Description = "The line of CSV that names the columns. Those before it are left out. Default: the first.",
+    };
+
+    private readonly Option<string?> _columns = new("--columns")
+    {
+        HelpName = "NAMES", Description = "Names the columns of CSV that has no heading, with commas. With --header-line, replaces it.",
+    };
+
+    private readonly Option<bool> _keepRounded = new("--keep-rounded")
+    {
+        Description = "Takes keys and texts such as 4.00638E+12, which a spreadsheet has probably made of long numbers.",
+    };
+
+    public IEnumerable<Option> All => [_encoding, _separator, _decimalMark, _headerLine, _columns, _keepRounded];
+
+    /// <param name="run">Has the flags.</param>
+    /// <param name="format">The value of <c>--format</c>, or null. A flag that only CSV has says that too.</param>
+    public ImportForm Read(CommandRun run, string? format)
+    {
+        if (run.Get(_headerLine) < 1) throw CommandFailedException.Usage("--header-line counts from 1. Without a heading, use --columns.");
+        string? ofCsv = run.Get(_headerLine) is not null
+            ? _headerLine.Name
+            : Array.Find([_separator, _decimalMark, _columns], option => run.Get(option) is not null)?.Name;
+        InputText.AllowOne((ofCsv ?? "", ofCsv is not null), ($"--format {format}", format is not (null or "csv")));
+        InputText.AllowOne((_encoding.Name, run.Get(_encoding) is not null), ("--format whole", format == "whole"));
+        return new ImportForm(run.Warn)
+        {
+            Syntax = format switch
+            {
+                "json" => RowSyntax.Json,
+                "jsonl" or "kcat" => RowSyntax.JsonLines,
+                "csv" => RowSyntax.Csv,
+                "lines" or "values" => RowSyntax.Lines,
+                _ => null,
+            },
+            CsvFlag = ofCsv,
+            Encoding = run.Get(_encoding) is { } name ? ParseEncoding(name) : null,
+            Separator = run.Get(_separator) is { } separator ? ParseSeparator(separator) : null,
+            DecimalMark = run.Get(_decimalMark) switch { null => null, "point" or "." => '.', _ => ',' },
+            HeaderLine = run.Get(_headerLine),
+            Columns = run.Get(_columns)?.Split(',', StringSplitOptions.TrimEntries),
+            KeepsRounded = run.Get(_keepRounded),
+        };
+    }
+
+    private static Encoding ParseEncoding(string name) => FileEncoding.Find(name)
+        ?? throw CommandFailedException.Usage($"There is no encoding \"{name}\".\nWrite a name such as euc-kr, or a code page: cp949.");
+
+    private static byte ParseSeparator(string text) => text switch
+    {
+        "tab" or @"\t" => (byte)'\t',
+        [< '\x7f' and not ('"' or '\r' or '\n') and var only] => (byte)only,
+        _ => throw CommandFailedException.Usage("--separator needs one character of ASCII, such as ';', or the word tab."),
+    };
+}

@@ -1,0 +1,144 @@
+using System.Text;
+using Sluice.Cli.Support;
+using Sluice.CliTests.Schemas;
+using Sluice.Inspection.Records.Files;
+using Xunit;
+
+namespace Sluice.CliTests.Records;
+
+/// <summary>What import and produce do with input that may be meant in another way.</summary>
+public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<SchemaCluster>
+{
+    private const string Item = """{"type":"record","name":"Item","fields":[{"name":"n","type":"int"},{"name":"kg","type":"double"}]}""";
+
+    [Theory]
+    [InlineData("cp949", "김철수")]
+    [InlineData("euc-kr", "남")]
+    [InlineData("shift_jis", "田中")]
+    [InlineData("gbk", "北京")]
+    [InlineData("big5", "台北")]
+    [InlineData("cp1251", "Иван")]
+    [InlineData("windows-1250", "Dvořák")]
+    [InlineData("1250", "Michał")]
+    [InlineData("cp1254", "Yılmaz")]
+    [InlineData("cp850", "Köln")]
+    [InlineData("macroman", "Müller")]
+    public async Task Another_encoding_in_the_last_row_of_the_last_file_writes_nothing_until_it_is_named(string encoding, string word)
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory["a.csv"], "value,key\na,1\n");
+        File.WriteAllBytes(directory["b.csv"], FileEncoding.Find(encoding)!.GetBytes($"value,key\nb,2\n{word},3\n"));
+        string topic = await sluice.Cluster.NewTopicAsync();
+        string[] import = ["topic", "import", topic, directory["a.csv"], directory["b.csv"]];
+
+        Assert.Matches("(?s)line 3.*--encoding", sluice.Run(import, exitCode: ExitCode.Failed).Error);
+        sluice.Run([.. import, "--encoding", "utf8"], exitCode: ExitCode.Failed);
+        sluice.Run([.. import, "--encoding", encoding]);
+
+        Assert.Equal($"a\nb\n{word}\n", sluice.Run($"consume {topic}").Out);
+    }
+
+    [Theory]
+    [InlineData("Größe;Müller-Lüdenscheidt;„süß“;5 m³;20 °C;3\u00A0€")]
+    [InlineData("l’été à Besançon;«\u00A0créée\u00A0»;n°5;Zoë")]
+    [InlineData("¿Cuándo?;Muñoz;Conceição;Søren Kjærgård;£5;Nestlé®")]
+    public void Western_words_need_no_flag(string row) => Assert.True(FileEncoding.LooksWestern(row));
+
+    [Theory]
+    [InlineData("n;kg\n1;1\n1;3,5", "--decimal-mark comma", """{"n":1,"kg":1.0} {"n":1,"kg":3.5}""")]
+    [InlineData("n;kg\n1;1\n2.000;1.234", "--decimal-mark comma", """{"n":1,"kg":1.0} {"n":2000,"kg":1234.0}""")]
+    [InlineData("n,kg\n\"2,000\",1.5", "--decimal-mark point", """{"n":2000,"kg":1.5}""")]
+    [InlineData("n;kg\n1;1.234\n1;0.5", "", """{"n":1,"kg":1.234} {"n":1,"kg":0.5}""")]
+    [InlineData("n,kg\n1,1.234", "", """{"n":1,"kg":1.234}""")]
+    public async Task Numbers_are_written_only_if_their_decimal_mark_is_sure(string sheet, string flag, string values)
+    {
+        string topic = await sluice.Cluster.NewTopicAsync();
+        sluice.Run($"schema register {topic}-value -", Item);
+        Assert.Equal(WithoutEmptyFractions(values), WithoutEmptyFractions(ImportOnlyWith(flag, topic, sheet, "--encode")));
+
+        static string WithoutEmptyFractions(string json) => json.Replace(".0}", "}", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("land,2023,2024\nfr,1,2", "", """{"land":"fr","2023":"1","2024":"2"}""")]
+    [InlineData("land,7\nfr,1", "--header-line 1", """{"land":"fr","7":"1"}""")]
+    [InlineData("Report\n\na;b\n1;2", "--header-line 3", """{"a":"1","b":"2"}""")]
+    [InlineData("2019,2020\n2001,2005", "--columns a,b", """{"a":"2019","b":"2020"} {"a":"2001","b":"2005"}""")]
+    [InlineData("a@b.de\nc@d.de\na@b.de", "--columns m", """{"m":"a@b.de"} {"m":"c@d.de"} {"m":"a@b.de"}""")]
+    [InlineData(",a\n0,x", "--columns i,a --header-line 1", """{"i":"0","a":"x"}""")]
+    [InlineData("price,EUR;n\n3,5;2", "--separator ;", """{"price,EUR":"3,5","n":"2"}""")]
+    [InlineData("a,b|c\n1,2", "", """{"a":"1","b|c":"2"}""")]
+    public async Task A_doubtful_heading_or_separator_needs_its_flag(string sheet, string flag, string values) =>
+        Assert.Equal(values, ImportOnlyWith(flag, await sluice.Cluster.NewTopicAsync(), sheet, ""));
+
+    [Theory]
+    [InlineData("max.message.bytes=1069", "", "", true)]
+    [InlineData("max.message.bytes=1070", "", "", false)]
+    [InlineData("max.message.bytes=500", "-z gzip", "", false)]
+    [InlineData("max.message.bytes=500 -c compression.type=uncompressed", "-z gzip", "", true)]
+    [InlineData("retention.ms=-1", "-X max.request.size=1040", "", true)]
+    [InlineData("retention.ms=-1", "-X max.request.size=1041", "", false)]
+    [InlineData("cleanup.policy=compact", "", "", true)]
+    [InlineData("message.timestamp.before.max.ms=1000", "", ",\"timestamp\":5", true)]
+    [InlineData("message.timestamp.after.max.ms=1000", "", ",\"timestamp\":\"2999-01-01\"", true)]
+    public void A_dry_run_fails_where_the_real_run_does(string setting, string flags, string rest, bool fails)
+    {
+        string topic = $"dry-{Guid.NewGuid():N}";
+        sluice.Run($"topic create {topic} -c {setting}");
+        string row = $$"""{"key":null,"value":"{{new string('a', 1000)}}"{{rest}}}""";
+
+        sluice.Run($"topic import {topic} --dry-run {flags}".Trim(), row, fails ? ExitCode.Failed : ExitCode.Ok);
+        sluice.Run($"topic import {topic} {flags}".Trim(), row, fails ? ExitCode.Failed : ExitCode.Ok);
+
+        Assert.Equal(fails ? "" : "0\n", sluice.Run($"consume {topic} -f %o").Out);
+    }
+
+    [Fact]
+    public async Task A_dry_run_finds_a_schema_that_the_subject_would_refuse()
+    {
+        (string source, string target) = (await sluice.Cluster.NewTopicAsync(), await sluice.Cluster.NewTopicAsync());
+        sluice.Run($"schema register {source}-value -", Item);
+        sluice.Run($"produce {source} --encode", """{"n":1,"kg":2}""");
+        string export = sluice.Run($"topic export {source}").Out;
+        sluice.Run($"topic import {target} --dry-run", export);
+
+        sluice.Run($"schema register {target}-value -", "\"long\"");
+
+        Assert.Contains("not compatible", sluice.Run($"topic import {target} --dry-run", export, ExitCode.Failed).Error);
+    }
+
+    [Theory]
+    [InlineData("consistent_random", true)]
+    [InlineData("murmur2_random", false)]
+    public async Task Keys_that_librdkafka_has_placed_cause_a_warning(string partitioner, bool warns)
+    {
+        string topic = await sluice.Cluster.NewTopicAsync(3);
+        string produce = $"produce {topic} -n 20 -K : --template k{{n}}:v";
+        sluice.Run($"{produce} -X partitioner={partitioner}");
+
+        Assert.Equal(warns, sluice.Run(produce).Error.Contains("-X partitioner=consistent_random", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("\u0089PNG\r\n\u001A\n\0\0", true)]
+    [InlineData("%PDF-1.7\n%\u00E2\u00E3\n", true)]
+    [InlineData("\u001B[1mbold\nplain\n", false)]
+    public async Task Bytes_that_are_cut_into_lines_cause_a_warning(string content, bool warns)
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllBytes(directory["file"], Encoding.Latin1.GetBytes(content));
+
+        string said = sluice.Run(["produce", await sluice.Cluster.NewTopicAsync(), "--file", directory["file"]]).Error;
+
+        Assert.Equal(warns, said.Contains("--format whole", StringComparison.Ordinal));
+    }
+
+    /// <summary>Returns all values of the topic, which would also have what the refused import had written.</summary>
+    private string ImportOnlyWith(string flag, string topic, string sheet, string always)
+    {
+        string import = $"topic import {topic} --format csv {always}".Trim();
+        if (flag is not "") Assert.Contains(flag.Split(' ')[0], sluice.Run(import, sheet, ExitCode.Failed).Error);
+        sluice.Run($"{import} {flag}".Trim(), sheet);
+        return sluice.Run($"consume {topic} --decode").Out.Trim().Replace('\n', ' ');
+    }
+}
