@@ -39,10 +39,15 @@ internal static class ToolClient
     /// <typeparam name="TConfig"><see cref="ClientConfig"/>, <see cref="ProducerConfig"/> or <see cref="ConsumerConfig"/>.</typeparam>
     /// <exception cref="CommandFailedException">None of the addresses has a host that exists.</exception>
     /// <exception cref="ConfigException">A setting is wrong.</exception>
-    public static KafkaClient Create<TConfig>(ClientProperties properties, Output output) where TConfig : ClientConfig, new() =>
-        FindAddresses(properties) is { } addresses && !AddressList.Split(addresses).Any(static one => IsKnown(one.Host))
+    public static KafkaClient Create<TConfig>(ClientProperties properties, Output output) where TConfig : ClientConfig, new()
+    {
+        // The flag wins, as in Apache Kafka's tools.
+        if (properties.OverruledAddress is { } other)
+            output.Warn($"The command line names two clusters. It uses {FindAddresses(properties)}, and not {other}.");
+        return FindAddresses(properties) is { } addresses && !AddressList.Split(addresses).Any(static one => IsKnown(one.Host))
             ? throw new CommandFailedException($"{NoKnownHost}\n'{addresses}' has no HOST:PORT whose host is known.")
             : properties.CreateClient<TConfig>(output);
+    }
 
     /// <summary>Creates the client of a tool that prints Java's exception if that fails. The reason goes to standard error.</summary>
     /// <exception cref="JavaException">The addresses or a setting are wrong.</exception>

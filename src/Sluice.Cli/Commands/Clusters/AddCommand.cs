@@ -61,7 +61,9 @@ internal sealed class AddCommand : FriendlyCommand
         string? origin = login.Values.ContainsKey(ChosenCluster.AddressSetting) ? null : folder.LoginFile;
         foreach ((string name, string value) in folder.ReadLogin()) login.SetDefault(name, value);
         login.SetDefault(ChosenCluster.AddressSetting, ChosenCluster.DefaultAddress);
-        return new ChosenCluster(login, origin) { Waits = run.Terminal.Waits };
+        var chosen = new ChosenCluster(login, origin) { Waits = run.Terminal.Waits };
+        if (origin is not null) ClusterDoubts.RefuseUnknownAddress(login.Values, chosen);
+        return chosen;
     }
 
     /// <summary>A controller that doesn't vote also names the leader, and may be the last one that is left of these.</summary>

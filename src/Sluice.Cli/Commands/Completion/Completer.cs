@@ -81,7 +81,8 @@ internal sealed class Completer(Terminal terminal, TimeSpan limit)
         try
         {
             ClientProperties flags = new ClientProperties()
-                .AddFile(line.Get("--command-config")).Set(ChosenCluster.AddressSetting, line.Get("--bootstrap-server"));
+                .AddFile(line.Get("--command-config")).AddPairs(line.Get("-X") is { } pair ? [pair] : [])
+                .Set(ChosenCluster.AddressSetting, line.Get("--bootstrap-server"));
             await using KafkaClient client = ChosenCluster.Choose(flags, line.Get("--context"), terminal.GetVariable)
                 .Properties.CreateClient<ClientConfig>(Output.Nowhere);
             return await ask(client.Admin, stop.Token);

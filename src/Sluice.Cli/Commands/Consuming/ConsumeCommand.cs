@@ -94,6 +94,8 @@ internal sealed class ConsumeCommand : FriendlyCommand
         ];
     }
 
+    public override bool ChangesCluster(CommandRun run) => (run.Get(_group) ?? run.Get(_shareGroup)) is not null;
+
     protected override async Task<int> RunAsync(CommandRun run)
     {
         Check(run);

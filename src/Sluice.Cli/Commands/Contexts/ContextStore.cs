@@ -1,6 +1,7 @@
 using System.Text;
 using Sluice.Base.Text;
 using Sluice.Cli.Support.Clients;
+using Sluice.Cli.Support.Terminals;
 
 namespace Sluice.Cli.Commands.Contexts;
 
@@ -34,7 +35,8 @@ internal sealed class ContextStore(Func<string, string?> getVariable)
     /// <summary>Returns the settings of a context. Throws if there is none with this name.</summary>
     public IReadOnlyDictionary<string, string> Read(string name) => Has(name)
         ? new ClientProperties().AddFile(GetPath(name)).Values
-        : throw CommandFailedException.NotFound($"There is no context \"{name}\".\n'sluice context list' shows the contexts.");
+        : throw CommandFailedException.NotFound(
+            $"There is no context \"{name}\".{HumanText.Suggest(name, List(), quote: "\"")}\n'sluice context list' shows the contexts.");
 
     /// <summary>Returns the names of all contexts, sorted.</summary>
     public IEnumerable<string> List() => _folder is null || !Directory.Exists(ContextsFolder)

@@ -10,7 +10,7 @@ namespace Sluice.Cli.Commands.Framework;
 /// <param name="Origin">Where the address comes from, such as <c>the context "prod"</c>, or null if the command line has it.</param>
 internal sealed record ChosenCluster(ClientProperties Properties, string? Origin)
 {
-    public const string AddressSetting = "bootstrap.servers";
+    public const string AddressSetting = AddressNames.Setting;
     public const string AddressVariable = "SLUICE_BOOTSTRAP_SERVER";
     public const string DefaultAddress = "localhost:9092";
     public const string TimeoutSetting = "default.api.timeout.ms";
@@ -57,12 +57,22 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
         bool hasAddress = flags.Values.ContainsKey(AddressSetting);
         if (context is null && hasAddress) return new(flags, null);
         if (context is null && getVariable(AddressVariable) is { Length: > 0 } address)
-            return new(flags.Set(AddressSetting, address), AddressVariable);
+        {
+            var ofVariable = new ChosenCluster(flags.Set(AddressSetting, address), AddressVariable);
+            ClusterDoubts.RefuseUnknownAddress(flags.Values, ofVariable);
+            return ofVariable;
+        }
+        IReadOnlyDictionary<string, string> given = flags.Copy().Values;
         var store = new ContextStore(getVariable);
         context ??= store.FindChosen();
         if (context is not null) AddContext(flags, store.Read(context));
         string? origin = hasAddress ? null : context is null ? DefaultOrigin : $"the context \"{context}\"";
-        return new(flags.SetDefault(AddressSetting, DefaultAddress), origin);
+
+        // A context that somebody has edited may lack its address too.
+        IReadOnlyDictionary<string, string> withoutAddress = flags.Values.ContainsKey(AddressSetting) ? given : flags.Values;
+        var chosen = new ChosenCluster(flags.SetDefault(AddressSetting, DefaultAddress), origin);
+        if (!hasAddress) ClusterDoubts.RefuseUnknownAddress(withoutAddress, chosen);
+        return chosen;
     }
 
     /// <summary>
@@ -87,7 +97,8 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
             warnings.IsMuted = true;
             await client.PingAsync(stop).AsTask().WaitAsync(limit, stop);
             warnings.IsMuted = false;
-            Waits?.For(() => $"the cluster at {Address}", findCause: () => Delays.FindCauseAsync(client.Admin));
+            bool isForShareGroup = typeof(TConfig) == typeof(ShareConsumerConfig);
+            Waits?.For(() => $"the cluster at {Address}", findCause: () => Delays.FindCauseAsync(client.Admin, isForShareGroup));
             return client;
         }
         catch (Exception e)

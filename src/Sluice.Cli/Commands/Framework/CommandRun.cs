@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Sluice.Cli.Commands.Contexts;
 using Sluice.Cli.Engines;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
@@ -44,16 +45,41 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
     public ChosenCluster ChooseCluster()
     {
         ChosenCluster cluster = ChosenCluster.Choose(ReadClientFlags(), Get(shared.Context), terminal.GetVariable);
+        bool isNamed = cluster.Origin is null || Get(shared.Context) is not null;
+        if (!isNamed && Cluster is null && ClusterDoubts.FindInVariables(cluster, terminal.GetVariable) is { } doubt)
+        {
+            // Between Sluice's own two variables, the help says which one wins.
+            bool isDecided = cluster.Origin == ChosenCluster.AddressVariable;
+            if (!isDecided && parsed.CommandResult.Command is FriendlyCommand command && command.ChangesCluster(this))
+                throw CommandFailedException.Usage($"Nothing was changed. {doubt}\n{ClusterDoubts.Advice}");
+            Warn(doubt);
+        }
         terminal.Waits.For($"the cluster at {cluster.Address}");
         return Cluster = cluster with { Waits = terminal.Waits };
     }
 
     /// <summary>Returns the settings of <c>--command-config</c>, <c>-X</c> and <c>-b</c>, of which the later ones win.</summary>
-    public ClientProperties ReadClientFlags() => RegistryProperties
-        .KeepOnlyFor(Get(shared.Registry), new ClientProperties().AddFile(Get(shared.CommandConfig)))
-        .AddPairs(InputText.ParsePairs("-X", Get(shared.ClientSettings)).Select(static pair => $"{pair.Key}={pair.Value}"))
-        .Set(RegistryProperties.Url, Get(shared.Registry))
-        .Set(ChosenCluster.AddressSetting, Get(shared.BootstrapServer));
+    public ClientProperties ReadClientFlags()
+    {
+        Dictionary<string, string> typed = InputText.ParsePairs("-X", Get(shared.ClientSettings));
+        ClientProperties flags = RegistryProperties
+            .KeepOnlyFor(Get(shared.Registry), new ClientProperties().AddFile(Get(shared.CommandConfig)))
+            .AddPairs(typed.Select(static pair => $"{pair.Key}={pair.Value}"))
+            .Set(RegistryProperties.Url, Get(shared.Registry))
+            .Set(ChosenCluster.AddressSetting, Get(shared.BootstrapServer));
+        bool usesRegistry = parsed.CommandResult.Command.Options.Contains(shared.Registry);
+        if (usesRegistry && !NamesRegistry && !typed.ContainsKey(RegistryProperties.Url)) ClusterDoubts.RefuseUnknownRegistry(typed.Keys);
+        if (flags.Values.GetValueOrDefault(ChosenCluster.AddressSetting) is not { } address) return flags;
+        if (!AddressList.Split(address).Any()) throw CommandFailedException.Usage($"The address is empty.\n{ClusterDoubts.Advice}");
+        if (flags.OverruledAddress is { } other)
+            throw CommandFailedException.Usage($"The command line names two clusters: {address} and {other}.\nLeave out one of them.");
+        if (Get(shared.BootstrapServer) is not null || flags.HasTypedAddress) return flags;
+
+        ClusterDoubts.RefuseUnknownAddress(typed, new ChosenCluster(flags, Get(shared.CommandConfig)));
+        if (Get(shared.Context) is { } context)
+            ClusterDoubts.RefuseFileOfOtherCluster(address, context, new ContextStore(terminal.GetVariable));
+        return flags;
+    }
 
     /// <summary>Returns a client for administration that has reached its cluster.</summary>
     /// <param name="showsWarnings">False if the client's warnings would disturb what the command draws.</param>

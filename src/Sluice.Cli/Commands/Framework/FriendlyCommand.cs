@@ -39,6 +39,9 @@ internal abstract class FriendlyCommand : DocumentedCommand
         }
     }
 
+    /// <summary>True if the command must not go on while it is doubtful which cluster is meant.</summary>
+    public virtual bool ChangesCluster(CommandRun run) => Options.Contains(Shared.DryRun) || Options.Contains(Shared.Yes);
+
     /// <summary>Does the work. To fail, it throws a <see cref="CommandFailedException"/>, or lets an error of the client pass.</summary>
     /// <returns>The exit code of the process.</returns>
     protected abstract Task<int> RunAsync(CommandRun run);

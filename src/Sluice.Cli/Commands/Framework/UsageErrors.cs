@@ -63,6 +63,8 @@ internal static class UsageErrors
         ("-o" or "--output", "consume" or "tail") => "Use --json or --format.",
         ("--zookeeper" or "--broker-list" or "--brokers", _) when FindOption(command, "-b") is not null =>
             "Name a broker with --bootstrap-server HOST:PORT.",
+        ("--profile" or "--cluster", _) when FindOption(command, "--context") is not null => "Name a saved cluster with --context NAME.",
+        ("-F", _) when FindOption(command, "--command-config") is not null => "Name a file of settings with --command-config FILE.",
         ("--topic" or "-t", _) when command.Arguments.Any(static one => one.Name == "TOPIC") => "Write the topic without a flag.",
         ("--group" or "-g", _) when command.Arguments.Any(static one => one.Name == "GROUP") => "Write the group without a flag.",
         _ => null,

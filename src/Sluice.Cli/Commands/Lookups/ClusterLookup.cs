@@ -10,33 +10,31 @@ namespace Sluice.Cli.Commands.Lookups;
 internal static class ClusterLookup
 {
     /// <summary>A script can create a topic and use it faster than the brokers hear of it.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(350);
 
-    public static async Task<TopicDescription> FindTopicAsync(this IAdminClient admin, string name)
+    public static async Task<TopicDescription> FindTopicAsync(this IAdminClient admin, string name) =>
+        (await admin.FindTopicsAsync([name]))[0];
+
+    public static async Task<TopicDescription[]> FindTopicsAsync(this IAdminClient admin, IEnumerable<string> names)
     {
-        AdminResult<string, TopicDescription> found = await FreshTopic.DescribeAsync(admin, name, Patience);
-        if (found.Error?.Code != ErrorCode.UnknownTopicOrPartition) return found.EnsureSuccess();
+        List<TopicDescription> topics = [];
+        foreach (var found in await FreshTopic.DescribeAsync(admin, [.. names], Patience))
+            topics.Add(FreshTopic.IsUnknown(found) ? throw await admin.ExplainUnknownTopicAsync(found.Item) : found.EnsureSuccess());
+        return [.. topics];
+    }
+
+    /// <summary>For a topic that a call has found to be unknown, and so has waited for already.</summary>
+    public static async Task<CommandFailedException> ExplainUnknownTopicAsync(this IAdminClient admin, string name)
+    {
         if (await UndoHints.DescribeDeletedTopicAsync(admin, name) is { } deletion)
-            throw CommandFailedException.NotFound($"There is no topic \"{name}\" any more.\n{deletion}");
+            return CommandFailedException.NotFound($"There is no topic \"{name}\" any more.\n{deletion}");
         string hint = HumanText.Suggest(name, await admin.ListTopicsAsync(includeInternal: true), quote: "\"");
-        throw CommandFailedException.NotFound(
+        return CommandFailedException.NotFound(
             $"There is no topic \"{name}\".{hint}\n"
             + $"'sluice topic list' shows the topics, and 'sluice topic create {name}' makes this one.");
     }
 
     /// <summary>Asks for all at once. One that is unknown is looked for again by itself, which explains what is wrong.</summary>
-    public static async Task<TopicDescription[]> FindTopicsAsync(this IAdminClient admin, IEnumerable<string> names)
-    {
-        List<TopicDescription> topics = [];
-        foreach (var found in await admin.DescribeTopicsAsync(names))
-        {
-            bool isUnknown = found.Error?.Code == ErrorCode.UnknownTopicOrPartition;
-            topics.Add(isUnknown ? await admin.FindTopicAsync(found.Item) : found.EnsureSuccess());
-        }
-        return [.. topics];
-    }
-
-    /// <inheritdoc cref="FindTopicsAsync"/>
     public static async Task<GroupDescription[]> RequireGroupsAsync(this IAdminClient admin, IEnumerable<string> names)
     {
         List<GroupDescription> groups = [];

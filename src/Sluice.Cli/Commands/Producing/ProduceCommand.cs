@@ -89,6 +89,8 @@ internal sealed class ProduceCommand : FriendlyCommand
         ];
     }
 
+    public override bool ChangesCluster(CommandRun run) => true;
+
     protected override async Task<int> RunAsync(CommandRun run)
     {
         long began = Stopwatch.GetTimestamp();
@@ -119,6 +121,7 @@ internal sealed class ProduceCommand : FriendlyCommand
             Began = began,
             RecordsPerSecond = rate,
             Expiry = expiry,
+            Partitioning = maker.IsTombstone ? null : PartitionerWatch.Create(run, cluster, client.Admin, topic),
             DoubtsLines = source is { IsTyped: false, Count: null } && !run.Get(_raw) && !maker.IsTombstone && maker.KeySeparator is null,
             DoubtPlainValue = values == FieldEncoding.Unsaid ? () => DoubtPlainValueAsync(schemas, topic.Name) : null,
         };

@@ -34,7 +34,8 @@ internal sealed class SchemaCheck : SchemaCommand
         {
             if (await LacksSuffixAsync(registry, subject))
                 throw CommandFailedException.NotFound($"There is no subject \"{subject}\". Did you mean {subject}-value?");
-            run.Warn($"There is no subject \"{subject}\", so nothing was compared. The schema would be its first version.");
+            run.Warn($"There is no subject \"{subject}\", so nothing was compared. The schema would be its first version."
+                + await SuggestAsync(registry, subject));
             return ExitCode.Ok;
         }
     }

@@ -24,7 +24,9 @@ internal static class DeletedTopics
         string advice = list is { NotKeptReason: not null, Topics.Count: 0 }
             ? DescribeRule(list)
             : "It may have expired or been purged. 'sluice topic list --deleted' shows what is kept.";
-        return CommandFailedException.NotFound($"No deleted topic \"{name}\"{(id is null ? "" : $" with the id {id}")} is kept.\n{advice}");
+        string hint = id is null ? HumanText.Suggest(name, list.Topics.Select(static one => one.Name).Except([name]), quote: "\"") : "";
+        return CommandFailedException.NotFound(
+            $"No deleted topic \"{name}\"{(id is null ? "" : $" with the id {id}")} is kept.{hint}\n{advice}");
     }
 
     /// <summary>For commands that only add a remark, and must also work with services that refuse the request.</summary>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Sluice.Cli.Support.Terminals;
 
 namespace Sluice.Cli.Commands.Users;
 
@@ -10,6 +11,9 @@ internal static class UserCommands
         new UserList(), new UserPassword(isNew: true), new UserPassword(isNew: false), new UserDelete(),
     };
 
-    public static CommandFailedException NotFound(string user) =>
-        CommandFailedException.NotFound($"There is no user \"{user}\".\n'sluice user list' shows the users.");
+    public static async Task<CommandFailedException> ExplainUnknownAsync(IAdminClient admin, string user)
+    {
+        string hint = HumanText.Suggest(user, (await admin.ListScramCredentialsAsync()).Select(static one => one.User), quote: "\"");
+        return CommandFailedException.NotFound($"There is no user \"{user}\".{hint}\n'sluice user list' shows the users.");
+    }
 }

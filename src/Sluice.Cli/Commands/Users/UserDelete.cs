@@ -25,7 +25,7 @@ internal sealed class UserDelete : FriendlyCommand
         string user = run.Get(_user);
         await using KafkaClient client = await run.ConnectAsync();
         IReadOnlyList<ScramCredential> stored = await client.Admin.ListScramCredentialsAsync(user);
-        if (stored.Count == 0) throw UserCommands.NotFound(user);
+        if (stored.Count == 0) throw await UserCommands.ExplainUnknownAsync(client.Admin, user);
         string effect = await DescribeEffectAsync(run, client.Admin);
         if (run.Cluster!.FindUser() == user) run.Warn($"You are logged in as \"{user}\". Only another administrator can create it again.");
         if (run.IsDryRun) return run.Finish($"Would delete the user \"{user}\". {effect}");

@@ -52,7 +52,9 @@ internal sealed class UserPassword : FriendlyCommand
         if (iterations is < ScramCredential.MinIterations or > ScramCredential.MaxIterations)
             throw CommandFailedException.Usage($"--iterations takes {ScramCredential.MinIterations} to {ScramCredential.MaxIterations}.");
         await using KafkaClient client = await run.ConnectAsync();
-        IReadOnlyList<ScramCredential> wanted = Choose(run, user, await client.Admin.ListScramCredentialsAsync(user));
+        IReadOnlyList<ScramCredential> stored = await client.Admin.ListScramCredentialsAsync(user);
+        if (!_isNew && stored.Count == 0) throw await UserCommands.ExplainUnknownAsync(client.Admin, user);
+        IReadOnlyList<ScramCredential> wanted = Choose(run, user, stored);
         string subject = $"the {(_isNew ? "user" : "password of")} \"{user}\" for "
             + string.Join(" and ", wanted.Select(static one => ScramNames.Format(one.Mechanism)));
         ClusterFolder? folder = _isNew ? null : _folder.FindFor(run, (await client.Admin.DescribeClusterAsync()).Id);
@@ -84,7 +86,7 @@ internal sealed class UserPassword : FriendlyCommand
     /// <summary>A new password replaces all stored ones, so that the old one doesn't go on working with the other mechanism.</summary>
     private IReadOnlyList<ScramCredential> Choose(CommandRun run, string user, IReadOnlyList<ScramCredential> stored)
     {
-        if (!_isNew) return stored.Count > 0 ? stored : throw UserCommands.NotFound(user);
+        if (!_isNew) return stored;
         if (stored.Count > 0) throw new CommandFailedException($"The user \"{user}\" exists.\n'sluice user password' changes a password.");
         string[] names = run.Get(_mechanism) is { } only ? [only] : ScramNames.All;
         return [.. names.Select(name => new ScramCredential(user, ScramNames.Parse(name), ScramCredential.MinIterations))];

@@ -8,4 +8,13 @@ internal static class AddressList
         from address in addresses.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
         let colon = address.LastIndexOf(':')
         select (address[..Math.Max(0, colon)].Split("://")[^1].Trim('[', ']'), address[(colon + 1)..]);
+
+    /// <summary>True if two lists have a broker in common, as far as their texts tell.</summary>
+    public static bool Overlap(string first, string second) => Normalize(first).Intersect(Normalize(second)).Any();
+
+    private static IEnumerable<string> Normalize(string addresses) =>
+        from address in Split(addresses.Trim('"', '\'', ' ').ToLowerInvariant())
+        let host = address.Host is "" ? address.Port : address.Host
+        let port = address.Host is "" ? "9092" : address.Port
+        select $"{(host is "127.0.0.1" or "::1" ? "localhost" : host)}:{port}";
 }

@@ -11,8 +11,17 @@ internal sealed class ClientProperties
     private const string JavaRoundRobin = "org.apache.kafka.clients.producer.RoundRobinPartitioner";
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
+    private readonly List<string> _typedAddresses = [];
 
     public IReadOnlyDictionary<string, string> Values => _values;
+
+    /// <summary>True if <see cref="AddPairs"/> has given an address.</summary>
+    public bool HasTypedAddress => _typedAddresses.Count > 0;
+
+    /// <summary>An address of <see cref="AddPairs"/> that another cluster's has replaced, or null.</summary>
+    public string? OverruledAddress => _values.GetValueOrDefault(AddressNames.Setting) is { } used
+        ? _typedAddresses.Find(typed => typed != used && !AddressList.Overlap(typed, used))
+        : null;
 
     /// <summary>True if the command begins transactions. Any other could not produce with a transactional id.</summary>
     public bool UsesTransactions { get; init; }
@@ -24,20 +33,21 @@ internal sealed class ClientProperties
     public ClientProperties AddFile(string? path)
     {
         if (path is null) return this;
-        foreach (PropertyLine line in JavaProperties.Parse(InputFile.ReadAllBytes(path)))
-        {
-            _values[line.Key] = SecretText.HasJoinedSecret(line.Key, line.Value)
-                ? throw new CommandFailedException($"{path}:{line.Line}: a secret setting is a part of this value. Remove the backslash.")
-                : line.Value;
-        }
-        return this;
+        return Add([.. JavaProperties.Parse(InputFile.ReadAllBytes(path)).Select(line => SecretText.HasJoinedSecret(line.Key, line.Value)
+            ? throw new CommandFailedException($"{path}:{line.Line}: a secret setting is a part of this value. Remove the backslash.")
+            : (line.Key, line.Value))]);
     }
 
     /// <summary>Adds texts of the form <c>name=value</c>. A name alone has the empty value, as in Kafka's tools.</summary>
     public ClientProperties AddPairs(IEnumerable<string> pairs)
     {
-        foreach (string[] parts in pairs.Select(static pair => pair.Split('=', 2))) _values[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
-        return this;
+        (string Name, string Value)[] settings =
+            [.. pairs.Select(static pair => pair.Split('=', 2)).Select(static parts => (parts[0], parts.ElementAtOrDefault(1) ?? ""))];
+        _typedAddresses.AddRange(
+            from setting in settings
+            where setting.Name is AddressNames.Setting or AddressNames.OfLibrdkafka or AddressNames.OfRpk
+            select setting.Value);
+        return Add(settings);
     }
 
     /// <summary>Sets a value. Does nothing for null.</summary>
@@ -126,6 +136,18 @@ internal sealed class ClientProperties
         if (java.TrustStore is null || config.Get("security.protocol") is not ("SSL" or "SASL_SSL") || own.Any(config.IsSet)) return;
         config.Set("ssl.truststore.location", java.TrustStore);
         config.Set("ssl.truststore.password", java.TrustStorePassword);
+    }
+
+    /// <summary>The address gets its one name here, so that all that looks for it or replaces it sees those of kcat and rpk too.</summary>
+    private ClientProperties Add((string Name, string Value)[] settings)
+    {
+        bool hasKafkasName = settings.Any(static one => one.Name is AddressNames.Setting or AddressNames.OfLibrdkafka);
+        foreach ((string name, string value) in settings)
+        {
+            bool isAddress = name == AddressNames.OfLibrdkafka || (name == AddressNames.OfRpk && !hasKafkasName && value is not "");
+            _values[isAddress ? AddressNames.Setting : name] = value;
+        }
+        return this;
     }
 
     /// <summary>If the settings have no login, Kafka's tools take it from the JAAS file of KAFKA_OPTS.</summary>

@@ -56,11 +56,11 @@ internal static class VerifiableProducerTool
         int acks = arguments.Number<int>("acks")!.Value;
         if (acks is < -1 or > 1) throw new ToolUsageException($"argument --acks: invalid choice: '{acks}' (choose from {{0,1,-1}})");
         ClientProperties settings = new ClientProperties()
-            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
             .Set("acks", acks.ToString(CultureInfo.InvariantCulture))
             .Set("retries", "0")
             .Set("max.block.ms", "60000")
-            .AddFile(arguments.Value(Config.Choose(arguments, output)));
+            .AddFile(arguments.Value(Config.Choose(arguments, output)))
+            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name));
 
         // The client would warn of something that the user has not chosen.
         return settings.Values["retries"] == "0" ? settings.SetDefault("enable.idempotence", "false") : settings;
