@@ -35,24 +35,17 @@ internal sealed class OffsetResetPlanner(IAdminClient admin)
     private async Task<Dictionary<TopicPartition, Offset>> FindAsync(
         List<TopicPartition> partitions, StartFrom to, CancellationToken cancellationToken)
     {
-        OffsetSpec spec = to.StartTime is { } time ? OffsetSpec.At(time)
-            : to == StartFrom.Beginning ? OffsetSpec.Earliest : OffsetSpec.Latest;
-        var found = new Dictionary<TopicPartition, Offset>();
-        // Where nothing is as new as the time, the group waits at the end. An end from later could be behind records that are new enough.
-        if (to.StartTime is not null) await AddAsync(OffsetSpec.Latest).Stay();
-        await AddAsync(spec).Stay();
-        return found;
-
-        async Task AddAsync(OffsetSpec at)
+        OffsetTarget target = to.StartTime is { } time ? OffsetTarget.Since(time)
+            : to == StartFrom.Beginning ? OffsetTarget.Start : OffsetTarget.End;
+        var found = new Dictionary<(TopicPartition, OffsetSpec), long>();
+        foreach (OffsetSpec lookup in target.ListLookups())
         {
             IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>> results = await admin.ListOffsetsAsync(
-                partitions, at, IsolationLevel.ReadUncommitted, cancellationToken).Stay();
+                partitions, lookup, IsolationLevel.ReadUncommitted, cancellationToken).Stay();
             foreach (AdminResult<TopicPartition, PartitionOffset> one in results)
-            {
-                Offset offset = one.EnsureSuccess().Offset;
-                if (!found.TryAdd(one.Item, offset) && offset != Offset.Unset) found[one.Item] = offset;
-            }
+                found[(one.Item, lookup)] = one.EnsureSuccess().Offset.Value;
         }
+        return partitions.ToDictionary(static one => one, one => (Offset)target.Locate(committed: null, at => found[(one, at)])!.Value);
     }
 
     private async Task<GroupDescription?> FindGroupAsync(string group, CancellationToken cancellationToken)

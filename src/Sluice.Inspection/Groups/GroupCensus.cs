@@ -21,6 +21,13 @@ internal sealed record GroupCensus(IReadOnlyList<GroupListing> Groups, string? G
         return new GroupCensus([.. groups.OrderBy(static group => group.Id, StringComparer.Ordinal)], gap);
     }
 
+    /// <summary>It asks for the topic only while a broker is down, because many users may not, and brokers log each denial.</summary>
+    public static async Task<string?> FindCoordinatorGapAsync(IAdminClient admin, CancellationToken stop)
+    {
+        if (!(await admin.DescribeClusterAsync(stop)).Brokers.Any(static broker => broker.IsFenced)) return null;
+        return FindCoordinatorGap((await admin.DescribeTopicsAsync([OffsetsTopic], stop))[0].Value);
+    }
+
     /// <summary>Groups without a coordinator are in no list, and no broker reports that. Returns null if there can be none.</summary>
     public static string? FindCoordinatorGap(TopicDescription? offsets)
     {

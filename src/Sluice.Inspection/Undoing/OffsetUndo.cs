@@ -1,4 +1,6 @@
+using Sluice.Administration;
 using Sluice.Inspection.Audit;
+using Sluice.Inspection.Resetting;
 using Sluice.Metadata.Audit;
 
 namespace Sluice.Inspection.Undoing;
@@ -52,9 +54,8 @@ internal sealed class OffsetUndo(IAdminClient admin, string name, Action<string>
 
         Dictionary<TopicPartition, long> current = group is null ? [] : await ReadOffsetsAsync(isShare);
         TopicPartition[] restored = [.. entry.Changes.Keys.Where(partition => entry.Changes[partition].Before is not null)];
-        Dictionary<TopicPartition, long> starts = await ListOffsetsAsync(restored, OffsetSpec.Earliest);
-        Dictionary<TopicPartition, long> ends = await ListOffsetsAsync(restored, OffsetSpec.Latest);
-        var bounds = restored.ToDictionary(static partition => partition, partition => (starts[partition], ends[partition]));
+        LeaderOffsets leaders = await LeaderOffsets.ReadAsync(admin, restored, OffsetTarget.End, stop: stop);
+        var bounds = restored.ToDictionary(static one => one, one => (leaders.GetStart(one), leaders.GetEnd(one)));
         UndoPlan plan = UndoRules.Plan(entry, entries.Skip(entries.IndexOf(chosen) + 1), isShare, current, bounds);
         return plan with { Gaps = [.. lost, .. plan.Gaps] };
 
@@ -74,16 +75,8 @@ internal sealed class OffsetUndo(IAdminClient admin, string name, Action<string>
         {
             results.AddRange(await admin.DeleteGroupOffsetsAsync(name, plan.Removals, stop));
         }
-        TopicPartitionOffset[] offsets =
-        [
-            .. from move in plan.Moves
-               where move.From != move.To
-               select new TopicPartitionOffset(move.Partition.Topic, move.Partition.Partition, move.To),
-        ];
-        if (offsets.Length == 0) return results;
-        results.AddRange(plan.IsShare
-            ? await admin.AlterShareGroupOffsetsAsync(name, offsets, stop)
-            : await admin.AlterGroupOffsetsAsync(name, offsets, stop));
+        TopicPartitionOffset[] offsets = [.. from move in plan.Moves where move.From != move.To select move.NewOffset];
+        if (offsets.Length > 0) results.AddRange(await GroupOffsets.WriteAsync(admin, name, plan.IsShare, offsets, stop));
         return results;
     }
 
@@ -123,10 +116,6 @@ internal sealed class OffsetUndo(IAdminClient admin, string name, Action<string>
     }
 
     private async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(bool isShare) =>
-        (await GroupOffsetReader.ReadAsync(admin, name, isShare, stop))
-        .Where(static offset => !offset.Value.IsSpecial).ToDictionary(static offset => offset.Key, static offset => offset.Value.Value);
-
-    private async Task<Dictionary<TopicPartition, long>> ListOffsetsAsync(TopicPartition[] partitions, OffsetSpec spec) =>
-        (await admin.ListOffsetsAsync(partitions, spec, cancellationToken: stop))
-        .ToDictionary(static one => one.Item, static one => one.EnsureSuccess().Offset.Value);
+        (await GroupOffsets.ReadAsync(admin, name, isShare, stop))
+        .Where(static offset => offset.Value is not null).ToDictionary(static offset => offset.Key, static offset => offset.Value!.Value);
 }

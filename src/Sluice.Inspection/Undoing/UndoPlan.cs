@@ -1,3 +1,5 @@
+using Sluice.Inspection.Resetting;
+
 namespace Sluice.Inspection.Undoing;
 
 /// <summary>What the undo of an entry does to a group.</summary>
@@ -6,7 +8,7 @@ namespace Sluice.Inspection.Undoing;
 internal sealed record UndoPlan(OffsetEntry Entry, bool IsShare)
 {
     /// <summary>The offsets that come back, also those that the group has already.</summary>
-    public IReadOnlyList<Move> Moves { get; init; } = [];
+    public IReadOnlyList<OffsetMove> Moves { get; init; } = [];
 
     /// <summary>The partitions that had no offset before, and lose theirs.</summary>
     public IReadOnlyList<TopicPartition> Removals { get; init; } = [];
@@ -19,6 +21,4 @@ internal sealed record UndoPlan(OffsetEntry Entry, bool IsShare)
 
     /// <summary>Earlier entries after which the group has read nothing, so that its consumers' last positions are in those.</summary>
     public IReadOnlyList<OffsetEntry> Earlier { get; init; } = [];
-
-    internal sealed record Move(TopicPartition Partition, long? From, long To);
 }

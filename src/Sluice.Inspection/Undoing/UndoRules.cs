@@ -1,4 +1,6 @@
+using Sluice.Administration;
 using Sluice.Inspection.Audit;
+using Sluice.Inspection.Resetting;
 using Sluice.Metadata.Audit;
 
 namespace Sluice.Inspection.Undoing;
@@ -68,7 +70,7 @@ internal static class UndoRules
         if (entry.Unknown.Count > 0)
             gaps.Add($"Partitions that are left out, because their offset before is unknown: {Name(entry.Unknown)}.");
         List<string> doubts = [.. DescribeLaterChanges(entry, current)];
-        List<UndoPlan.Move> moves = [];
+        List<OffsetMove> moves = [];
         List<TopicPartition> added = [];
         foreach (TopicPartition partition in entry.Changes.Keys.Order())
         {
@@ -80,9 +82,9 @@ internal static class UndoRules
 
             // An offset outside of its partition would leave the position to auto.offset.reset, which may skip all.
             (long start, long end) = bounds[partition];
-            long nearest = Math.Clamp(old, start, Math.Max(start, end));
+            long nearest = OffsetTarget.Limit(old, start, end);
             if (nearest != old) doubts.Add($"{Name([partition])} has no offset {old} any more. The nearest is {nearest}.");
-            moves.Add(new UndoPlan.Move(partition, Find(current, partition), nearest));
+            moves.Add(new OffsetMove(partition, Find(current, partition), nearest));
         }
 
         HashSet<string> keptTopics = isShare ? [.. current.Keys.Except(added).Select(static partition => partition.Topic)] : [];

@@ -17,6 +17,7 @@ internal static class GroupsApi
         routes.Get("group/undo", GroupsJson.Default.UndoPreview, UndoApi.PreviewAsync);
         routes.Change("POST", "group/undo", UndoApi.ApplyAsync);
         routes.Change("DELETE", "group", DeleteAsync);
+        routes.Change("POST", "group-deletions", GroupsJson.Default.RowResults, DeleteSeveralAsync);
     }
 
     private static async Task<WatchedPage<GroupRow>> ListAsync(Call call)
@@ -71,6 +72,15 @@ internal static class GroupsApi
         await call.Watch.GetAsync(call.Cancellation);
         (long[] times, float?[] records, float?[] seconds) = call.Watch.Histories.ReadLag(call.Required("name"), call.WantsWholeDay());
         return new LagHistory(times, records, seconds);
+    }
+
+    private static async Task<RowResults> DeleteSeveralAsync(Call call)
+    {
+        string[] names = (await call.ReadAsync(GroupsJson.Default.ChosenRows)).Require();
+        call.Audit($"delete {names.Length} groups: {string.Join(", ", names)}");
+        var results = RowResults.Of(await call.Admin.DeleteGroupsAsync(names, call.Cancellation));
+        await call.Watch.ShowAsync(snapshot => !results.Done.Any(snapshot.Groups.ContainsKey), call.Cancellation);
+        return results;
     }
 
     private static async Task DeleteAsync(Call call)

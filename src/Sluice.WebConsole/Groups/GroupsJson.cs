@@ -15,4 +15,6 @@ namespace Sluice.WebConsole.Groups;
 [JsonSerializable(typeof(RebalancesPage))]
 [JsonSerializable(typeof(ResetPlan))]
 [JsonSerializable(typeof(UndoPreview))]
+[JsonSerializable(typeof(ChosenRows))]
+[JsonSerializable(typeof(RowResults))]
 internal sealed partial class GroupsJson : JsonSerializerContext;

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Sluice.Administration;
+using Sluice.Inspection.Resetting;
 using Sluice.WebConsole.Watching;
 
 namespace Sluice.WebConsole.Groups;
@@ -15,8 +17,7 @@ internal static class OffsetReset
     public static async Task<ResetPlan> PlanAsync(Call call)
     {
         string name = call.Required("name");
-        string to = call.Required("to");
-        long value = ReadValue(call, to);
+        OffsetTarget target = ReadTarget(call);
         GroupDescription group = await call.Admin.DescribeGroupAsync(name, call.Cancellation);
         Dictionary<TopicPartition, long?> committed = await ReadCommittedAsync(call, group);
         string[] chosen = call.Query("topics") is [_, ..] list ? list.Split(',') : [.. committed.Keys.Select(static one => one.Topic)];
@@ -24,24 +25,18 @@ internal static class OffsetReset
         TopicReader topics = await reading.ReadTopicsAsync(chosen.Select(static one => one.Split(':')[0]));
         if (topics.Topics.Count == 0 && reading.ListNotes() is [_, ..]) throw reading.CreateProblem();
         TopicPartition[] partitions = [.. chosen.Distinct().SelectMany(one => Select(one, topics)).Distinct().Order()];
-        Dictionary<TopicPartition, Offset> timed = to == "time" ? await FindOffsetsAsync(call, partitions, value) : [];
-        return new ResetPlan([.. partitions.Select(Plan).OfType<ResetPlan.Move>()], FindObstacle(group));
+        LeaderOffsets leaders = await LeaderOffsets.ReadAsync(target.ListLookups(), at => ListOffsetsAsync(call, topics, partitions, at));
+        var wanted = new GroupMoves(name, group.Kind == GroupKind.Share, leaders.PlanMoves(target, partitions, committed));
+        ApplicationTopics state = wanted.IsShare ? ApplicationTopics.None : await FindStateAsync(reading, name);
 
-        ResetPlan.Move? Plan(TopicPartition partition)
+        // The dialog ticks all topics at first. So only who leaves out all inputs has asked for the repartition topics.
+        bool hasChosenState = call.Query("topics") is [_, ..] && partitions.All(partition => state.Own.Contains(partition.Topic));
+        GroupMoves plan = wanted.KeepState(state, named: hasChosenState ? state.Own : []);
+        return new ResetPlan([.. plan.Moves.Select(ResetPlan.Move.Of)], FindObstacle(group))
         {
-            if (topics.GetContents(partition) is not { Start: { } start, End: { } end })
-                throw new ProblemException(503, $"The offsets of {partition} cannot be read now. Try again, or leave it out.");
-            long? from = committed.GetValueOrDefault(partition);
-            Int128? wanted = to switch
-            {
-                "start" => start,
-                "offset" => value,
-                "shift" => (Int128?)from + value,
-                "time" when !timed[partition].IsSpecial => timed[partition].Value,
-                _ => end,
-            };
-            return wanted is null ? null : new(partition.Topic, partition.Partition, from, (long)Int128.Clamp(wanted.Value, start, end));
-        }
+            Warnings = [.. reading.ListNotes().Append(state.DescribeKeptState(name)).OfType<string>()],
+            HeldTopics = [.. plan.Moves.Except(wanted.Moves).Select(static move => move.Partition.Topic).Distinct()],
+        };
     }
 
     public static async Task ApplyAsync(Call call)
@@ -58,15 +53,8 @@ internal static class OffsetReset
         Dictionary<TopicPartition, long?> committed = await ReadCommittedAsync(call, group);
         if (moves.Any(move => move.From != committed.GetValueOrDefault(GetPartition(move))))
             throw new ProblemException(409, "The group has moved since the preview, so nothing was changed. Make a new preview.");
-
-        // A share group that stays at its start offset still forgets which of the later records are done.
-        bool isShared = group.Kind == GroupKind.Share;
-        IEnumerable<TopicPartitionOffset> offsets =
-            from move in moves where isShared || move.From != move.To select new TopicPartitionOffset(move.Topic, move.Partition, move.To);
-        IReadOnlyList<AdminResult<TopicPartition>> results = isShared
-            ? await call.Admin.AlterShareGroupOffsetsAsync(name, offsets, call.Cancellation)
-            : await call.Admin.AlterGroupOffsetsAsync(name, offsets, call.Cancellation);
-        await FinishAsync(call, results);
+        OffsetMove[] shown = Array.ConvertAll(moves, static move => new OffsetMove(GetPartition(move), move.From, move.To));
+        await FinishAsync(call, await new GroupMoves(name, group.Kind == GroupKind.Share, shown).ApplyAsync(call.Admin, call.Cancellation));
     }
 
     /// <summary>Lets the lists show the new offsets, and throws if some were not set.</summary>
@@ -79,19 +67,24 @@ internal static class OffsetReset
             $"{results.Count - errors.Length} of {results.Count} offsets were set. {first.Reason}");
     }
 
-    private static long ReadValue(Call call, string to)
+    private static OffsetTarget ReadTarget(Call call)
     {
-        if (to is "start" or "end") return 0;
-        (long least, long most) = to switch
+        string to = call.Required("to");
+        long lastTime = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+        return to switch
         {
-            "time" => (0L, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()),
-            "offset" => (0, long.MaxValue),
-            "shift" => (long.MinValue, long.MaxValue),
+            "start" => OffsetTarget.Start,
+            "end" => OffsetTarget.End,
+            "time" => OffsetTarget.Since(DateTimeOffset.FromUnixTimeMilliseconds(ReadValue(0, lastTime))),
+            "offset" => OffsetTarget.At(ReadValue(0, long.MaxValue)),
+            "shift" => OffsetTarget.Shift(ReadValue(long.MinValue, long.MaxValue)),
             _ => throw new ProblemException(400, "A reset goes to start, end, time, offset or shift."),
         };
-        return long.TryParse(call.Required("value"), CultureInfo.InvariantCulture, out long value) && value >= least && value <= most
-            ? value
-            : throw new ProblemException(400, $"The {to} must be a whole number from {least} to {most}.");
+
+        long ReadValue(long least, long most) =>
+            long.TryParse(call.Required("value"), CultureInfo.InvariantCulture, out long value) && value >= least && value <= most
+                ? value
+                : throw new ProblemException(400, $"The {to} must be a whole number from {least} to {most}.");
     }
 
     private static IEnumerable<TopicPartition> Select(string choice, TopicReader topics)
@@ -105,19 +98,29 @@ internal static class OffsetReset
             : throw new ProblemException(400, $"The topic \"{parts[0]}\" has the partitions 0 to {count - 1}, and not \"{parts[1]}\".");
     }
 
-    private static async Task<Dictionary<TopicPartition, Offset>> FindOffsetsAsync(Call call, TopicPartition[] partitions, long time)
+    /// <summary>The bounds were read with the topics, without waiting for brokers that are down.</summary>
+    private static async Task<Dictionary<TopicPartition, long>> ListOffsetsAsync(
+        Call call, TopicReader topics, TopicPartition[] partitions, OffsetSpec at)
     {
-        var at = OffsetSpec.At(DateTimeOffset.FromUnixTimeMilliseconds(time));
+        if (at == OffsetSpec.Earliest || at == OffsetSpec.Latest) return partitions.ToDictionary(static one => one, GetBound);
         return (await call.Admin.ListOffsetsAsync(partitions, at, cancellationToken: call.Cancellation))
-            .ToDictionary(static one => one.Item, static one => one.EnsureSuccess().Offset);
+            .ToDictionary(static one => one.Item, static one => one.EnsureSuccess().Offset.Value);
+
+        long GetBound(TopicPartition partition)
+        {
+            if (topics.GetContents(partition) is { Start: { } start, End: { } end }) return at == OffsetSpec.Earliest ? start : end;
+            throw new ProblemException(503, $"The offsets of {partition} cannot be read now. Try again, or leave it out.");
+        }
     }
 
-    private static async Task<Dictionary<TopicPartition, long?>> ReadCommittedAsync(Call call, GroupDescription group) =>
-        group.Kind == GroupKind.Share
-            ? (await call.Admin.ListShareGroupOffsetsAsync(group.Id, call.Cancellation))
-                .ToDictionary(static one => one.Partition, static one => one.Start.IsSpecial ? null : (long?)one.Start.Value)
-            : (await call.Admin.ListGroupOffsetsAsync(group.Id, null, call.Cancellation))
-                .ToDictionary(static one => one.TopicPartition, static one => (long?)one.Offset.Value);
+    private static async Task<ApplicationTopics> FindStateAsync(Reading reading, string group)
+    {
+        var finding = ApplicationTopics.FindAsync(reading.Admin, [group], reading.Cancellation);
+        return (await reading.TryAsync("whether the group has streams state", finding))?.GetValueOrDefault(group) ?? ApplicationTopics.None;
+    }
+
+    private static Task<Dictionary<TopicPartition, long?>> ReadCommittedAsync(Call call, GroupDescription group) =>
+        GroupOffsets.ReadAsync(call.Admin, group.Id, group.Kind == GroupKind.Share, call.Cancellation);
 
     private static TopicPartition GetPartition(ResetPlan.Move move) => new(move.Topic, move.Partition);
 

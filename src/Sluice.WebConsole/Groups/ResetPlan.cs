@@ -1,3 +1,5 @@
+using Sluice.Inspection.Resetting;
+
 namespace Sluice.WebConsole.Groups;
 
 /// <summary>What a reset would do. The browser sends the moves back to apply them.</summary>
@@ -5,5 +7,13 @@ namespace Sluice.WebConsole.Groups;
 /// <param name="Obstacle">Why it cannot be applied now, or null.</param>
 internal sealed record ResetPlan(ResetPlan.Move[] Moves, string? Obstacle = null)
 {
-    internal sealed record Move(string Topic, int Partition, long? From, long To);
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The repartition topics in which the group stays where it is.</summary>
+    public IReadOnlyList<string> HeldTopics { get; init; } = [];
+
+    internal sealed record Move(string Topic, int Partition, long? From, long To)
+    {
+        public static Move Of(OffsetMove move) => new(move.Partition.Topic, move.Partition.Partition, move.From, move.To);
+    }
 }

@@ -19,6 +19,7 @@ internal static class TopicsApi
         routes.Change("POST", "topics/{topic}/partitions", AddPartitionsAsync);
         routes.Change("POST", "topics/{topic}/deletions", DeleteRecordsAsync);
         routes.Change("DELETE", "topics/{topic}", DeleteAsync);
+        routes.Change("POST", "topic-deletions", TopicsJson.Default.RowResults, DeleteSeveralAsync);
     }
 
     private static async Task<WatchedPage<TopicRow>> ListAsync(Call call)
@@ -115,6 +116,19 @@ internal static class TopicsApi
         await call.Watch.ShowAsync(snapshot => !snapshot.Topics.ContainsKey(name), call.Cancellation);
     }
 
+    private static async Task<RowResults> DeleteSeveralAsync(Call call)
+    {
+        string[] names = (await call.ReadAsync(TopicsJson.Default.ChosenRows)).Require();
+        call.Audit($"delete {names.Length} topics: {string.Join(", ", names)}");
+        var described = await call.Admin.DescribeTopicsAsync(names, call.Cancellation);
+        TopicDescription[] topics = [.. described.Select(static topic => topic.Value).OfType<TopicDescription>()];
+        await RefuseInternalAsync(call, topics, TopicRoles.DescribeLoss);
+        var deleted = await call.Admin.DeleteTopicsAsync(topics.Select(static topic => topic.Name), call.Cancellation);
+        var results = RowResults.Of([.. described.Where(static topic => !topic.IsSuccess), .. deleted]);
+        await call.Watch.ShowAsync(snapshot => !results.Done.Any(snapshot.Topics.ContainsKey), call.Cancellation);
+        return results;
+    }
+
     private static async Task DeleteRecordsAsync(Call call)
     {
         string name = call.Path("topic");
@@ -128,10 +142,15 @@ internal static class TopicsApi
     private static async Task<TopicDescription> RefuseInternalAsync(Call call, string name, Func<string, string> describeHarm)
     {
         TopicDescription topic = await call.Admin.DescribeTopicAsync(name, call.Cancellation);
-        if (topic.IsInternal)
-            throw new ProblemException(409, $"The console leaves \"{name}\" as it is, because the cluster keeps its own state in it.");
-        if (await TopicRoles.FindSchemaTopicAsync(call.Admin, [topic], call.Cancellation) is not null)
-            throw new ProblemException(409, $"The console leaves this topic as it is. {describeHarm(name)}");
+        await RefuseInternalAsync(call, [topic], describeHarm);
         return topic;
+    }
+
+    private static async Task RefuseInternalAsync(Call call, TopicDescription[] topics, Func<string, string> describeHarm)
+    {
+        if (Array.Find(topics, static topic => topic.IsInternal) is { Name: var name })
+            throw new ProblemException(409, $"The console leaves \"{name}\" as it is, because the cluster keeps its own state in it.");
+        if (await TopicRoles.FindSchemaTopicAsync(call.Admin, topics, call.Cancellation) is { } schemas)
+            throw new ProblemException(409, $"The console leaves this topic as it is. {describeHarm(schemas)}");
     }
 }

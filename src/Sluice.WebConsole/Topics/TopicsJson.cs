@@ -14,4 +14,6 @@ namespace Sluice.WebConsole.Topics;
 [JsonSerializable(typeof(RecordDeletion))]
 [JsonSerializable(typeof(DeletedTopicsPage))]
 [JsonSerializable(typeof(TopicRestoration))]
+[JsonSerializable(typeof(ChosenRows))]
+[JsonSerializable(typeof(RowResults))]
 internal sealed partial class TopicsJson : JsonSerializerContext;

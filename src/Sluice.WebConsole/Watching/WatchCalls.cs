@@ -1,3 +1,5 @@
+using Sluice.Inspection;
+
 namespace Sluice.WebConsole.Watching;
 
 /// <summary>What the pages that use the watch have in common.</summary>
@@ -20,7 +22,8 @@ internal static class WatchCalls
     public static Page<T> List<T>(this Call call, IEnumerable<T> rows, Func<T, string> getName, Func<string, Func<T, double?>?> findColumn)
     {
         string sort = call.Query("sort") ?? "";
-        rows = rows.Where(row => call.IsSought(getName(row)));
+        string search = call.Query("search")?.Trim() ?? "";
+        rows = rows.Where(row => call.IsSought(getName(row)) || NamePattern.Matches(search, getName(row)));
         if (sort is "" or "name" or "-name") return call.Page((sort == "-name" ? rows.Reverse() : rows).ToList());
         Func<T, double?> getValue = findColumn(sort.TrimStart('-'))
             ?? throw new ProblemException(400, $"This list cannot be sorted by \"{sort}\".");

@@ -1,3 +1,4 @@
+using Sluice.Inspection.Resetting;
 using Sluice.Inspection.Undoing;
 using Xunit;
 
@@ -30,7 +31,7 @@ public sealed class UndoRulesTests
     {
         UndoPlan plan = Plan(history, current);
 
-        Assert.Equal(new UndoPlan.Move(Partition, current, restored), Assert.Single(plan.Moves));
+        Assert.Equal(new OffsetMove(Partition, current, restored), Assert.Single(plan.Moves));
         Assert.Equal(earlier, string.Join(' ', plan.Earlier.Select(static entry => entry.Source.Sequence)));
         if (doubt is null) Assert.Empty(plan.Doubts);
         else Assert.Contains(doubt, Assert.Single(plan.Doubts), StringComparison.Ordinal);

@@ -80,6 +80,32 @@ public sealed class TopicsAndGroupsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_reset_goes_back_in_a_repartition_topic_only_if_no_input_is_chosen()
+    {
+        await _console.SendAsync("POST", "topics", new { name = "tally-repartition", partitions = 1 });
+        await _console.Kafka.ProduceAsync("tally-repartition", "word", Token);
+        await _console.Kafka.Admin.AlterGroupOffsetsAsync("tally", [new("orders", 0, 2), new("tally-repartition", 0, 1)], Token);
+
+        Assert.Equal("0, 1", await PreviewAsync(""));
+        Assert.Equal("0, 1", await PreviewAsync("orders,tally-repartition"));
+        Assert.Equal("0", await PreviewAsync("tally-repartition"));
+
+        Task<string> PreviewAsync(string topics) => ReadAsync($"group/reset?name=tally&to=start&topics={topics}", "moves", "to");
+    }
+
+    [Fact]
+    public async Task Several_topics_are_deleted_by_their_names_unless_one_is_internal()
+    {
+        Assert.Equal(409, await DeleteAsync("orders", "__consumer_offsets"));
+        Assert.Equal(400, await DeleteAsync("orders", null));
+        Assert.Equal(200, await DeleteAsync("refunds", "ord*", "gone"));
+
+        Assert.Equal("orders", await ReadAsync("topics", "items", "name"));
+
+        async Task<int> DeleteAsync(params string?[] names) => (await _console.TryAsync("POST", "topic-deletions", new { names })).Status;
+    }
+
+    [Fact]
     public async Task A_reset_that_names_no_offset_does_not_go_to_zero()
     {
         object[] moves = [new { topic = "orders", partition = 0, from = 2 }];

@@ -12,10 +12,15 @@ internal static class IdleSettings
     /// <param name="replicas">The number of replicas of the topic.</param>
     public static void Warn(CommandRun run, ConfigChange[] changes, Func<string, string?> findPresent, int replicas)
     {
+        foreach (string doubt in ListDoubts(changes, findPresent, replicas)) run.Warn(doubt);
+    }
+
+    public static IEnumerable<string> ListDoubts(ConfigChange[] changes, Func<string, string?> findPresent, int replicas)
+    {
         foreach (ConfigChange change in changes.Where(static change => change.Value is not null))
         {
             if (FindDoubt(change.Name, long.TryParse(change.Value, out long number) ? number : -1, Find, replicas) is { } doubt)
-                run.Warn($"{change.Name} {doubt}");
+                yield return $"{change.Name} {doubt}";
         }
 
         string? Find(string name) =>

@@ -23,6 +23,12 @@ internal static class SettingChanges
         _ => target == ConfigTarget.AllBrokers ? "all brokers" : $"broker {target.Name}",
     };
 
+    /// <summary>Returns a value as people read it, unless it may be a secret.</summary>
+    public static string Show(ConfigTarget target, string name, ConfigValue? before, string value) =>
+        before is { IsSecret: true } || SettingInput.Find(target, name) is not { IsSensitive: false }
+            ? "(not shown)"
+            : SettingRows.DescribeValue(name, value).FormatForPeople();
+
     /// <summary>Lets the cluster check the changes, asks if records may be lost, and then makes all changes or none.</summary>
     public static async Task ApplyAsync(CommandRun run, IAdminClient admin, ConfigTarget target, ConfigChange[] changes)
     {
@@ -60,12 +66,10 @@ internal static class SettingChanges
     private static string Describe(ConfigTarget target, ConfigChange change, ConfigValue? before, bool isDryRun)
     {
         string what = $"{change.Name} of {Describe(target)}";
-        string was = before?.Value is null ? "" : $" It {(isDryRun ? "is" : "was")} {Show(before.Value)}.";
-        if (change.Value is not null) return $"{(isDryRun ? "Would set" : "Set")} {what} to {Show(change.Value)}.{was}";
+        string was = before?.Value is null ? "" : $" It {(isDryRun ? "is" : "was")} {Word(before.Value)}.";
+        if (change.Value is not null) return $"{(isDryRun ? "Would set" : "Set")} {what} to {Word(change.Value)}.{was}";
         return OwnOrigin.IsOwn(target, before) ? $"{(isDryRun ? "Would unset" : "Unset")} {what}.{was}" : $"{what} was not set.";
 
-        string Show(string value) => before is { IsSecret: true } || SettingInput.Find(target, change.Name) is not { IsSensitive: false }
-            ? "(not shown)"
-            : SettingRows.DescribeValue(change.Name, value).FormatForPeople();
+        string Word(string value) => Show(target, change.Name, before, value);
     }
 }

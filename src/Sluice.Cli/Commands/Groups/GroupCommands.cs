@@ -9,7 +9,7 @@ internal static class GroupCommands
     public static Command Create() => new("group", "Shows how far groups of all kinds have read, and resets or deletes them.")
     {
         new GroupList(GroupScope.All), new GroupDescribe(GroupScope.All), new GroupMembers(), new GroupLagCommand(),
-        new GroupReset(GroupScope.All), new GroupDelete(GroupScope.All), new GroupDeleteOffsets(),
+        new GroupReset(GroupScope.All), new GroupCopyOffsets(), new GroupDelete(GroupScope.All), new GroupDeleteOffsets(),
     };
 
     public static Command CreateForShareGroups() => new("share-group", "Shows, resets and deletes the groups that use topics as queues.")

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
+using Sluice.Cli.Support.Terminals;
+using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection.Undoing;
 
 namespace Sluice.Cli.Commands.Groups;
@@ -10,7 +12,7 @@ internal sealed class GroupDelete : FriendlyCommand
 {
     private readonly Argument<string[]> _groups = new("GROUP")
     {
-        Description = "The name of a group. Its consumers must be stopped.", Arity = ArgumentArity.OneOrMore,
+        Description = $"{GroupChoice.Help} Its consumers must be stopped.", Arity = ArgumentArity.OneOrMore,
     };
 
     private readonly GroupScope _scope;
@@ -24,27 +26,39 @@ internal sealed class GroupDelete : FriendlyCommand
         [
             new("Delete a group, after a question", $"{scope.Command} delete billing"),
             new("Delete two in a script", $"{scope.Command} delete billing shipping --yes"),
+            new("See which groups a pattern would delete", $"{scope.Command} delete 'test-*' --dry-run"),
         ];
     }
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
-        string[] names = [.. run.Get(_groups).Distinct()];
         await using KafkaClient client = await run.ConnectAsync();
-        GroupDescription[] groups = [.. (await client.Admin.RequireGroupsAsync(names)).Select(_scope.Require)];
-        foreach (string obstacle in groups.Select(GroupCommands.FindObstacle).OfType<string>()) run.RefuseUnlessDryRun(obstacle);
-        string loss = string.Join(", and ", names.Select(static name => $"the group \"{name}\" with its offsets"));
-        if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
+        var choice = new GroupChoice(run, client.Admin, _scope);
+        GroupDescription[] groups = choice.KeepStopped(await choice.FindAsync(run.Get(_groups)));
+        string[] names = [.. groups.Select(static group => group.Id)];
+        string count = HumanText.FormatCount(names.Length, "group");
+        string loss = choice.HasPattern
+            ? $"{count} with all offsets"
+            : string.Join(", and ", names.Select(static name => $"the group \"{name}\" with its offsets"));
+        if (choice.HasPattern && (run.IsDryRun || !run.IsConfirmed)) run.Print(List(groups));
+        if (run.IsDryRun) return choice.Finish(run.Finish($"Would delete {loss}."));
         bool?[] recorded = await Task.WhenAll(groups.DistinctBy(static group => group.CoordinatorId)
             .Select(group => OffsetUndo.IsRecordedAsync(run.WithoutWaiting(client.Admin), group)));
         bool? areRecorded = recorded.Contains(false) ? false : recorded.Contains(null) ? null : true;
-        run.Confirm($"This deletes {loss}. {UndoHints.PromiseGroupUndo(areRecorded)}");
+        run.Confirm($"This deletes {loss}. {UndoHints.PromiseGroupUndo(areRecorded)}", choice.HasPattern ? count : null);
         IReadOnlyList<AdminResult<string>> results = await client.Admin.DeleteGroupsAsync(names);
         foreach (var deleted in results.Where(static one => one.Error is null))
         {
             run.Say($"Deleted the group \"{deleted.Item}\".");
             if (areRecorded == true) run.Say($"To get its offsets back: {UndoHints.NameGroupUndo(deleted.Item)}");
         }
-        return run.Report(results);
+        return choice.Finish(run.Report(results));
+    }
+
+    private static Table List(GroupDescription[] groups)
+    {
+        var table = new Table("group", "type", "state");
+        foreach (GroupDescription one in groups) table.Add(one.Id, GroupRows.DescribeKind(one.Kind), GroupRows.DescribeState(one.State));
+        return table;
     }
 }

@@ -3,13 +3,14 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection.DeadLetters;
+using Sluice.Inspection.Groups;
 
 namespace Sluice.Cli.Commands.Groups;
 
 /// <summary><c>sluice group describe</c> and <c>sluice share-group describe</c>.</summary>
 internal sealed class GroupDescribe : FriendlyCommand
 {
-    private readonly Argument<string> _group = new("GROUP") { Description = "The name of the group." };
+    private readonly Argument<string> _group = new("GROUP") { Description = GroupChoice.Help };
 
     private readonly GroupScope _scope;
 
@@ -18,6 +19,7 @@ internal sealed class GroupDescribe : FriendlyCommand
     {
         _scope = scope;
         Add(_group);
+        Remarks = "With a pattern, rebalances and dead letters are left out, and JSON is an array.";
         Examples =
         [
             new("Look at a group", $"{scope.Command} describe billing"),
@@ -28,13 +30,36 @@ internal sealed class GroupDescribe : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
-        GroupDescription group = await _scope.FindAsync(client.Admin, run.Get(_group));
+        var choice = new GroupChoice(run, client.Admin, _scope);
+        GroupDescription[] groups = await choice.FindAsync(run.Get(_group));
+        if (choice.HasPattern) return choice.Finish(await DescribeAllAsync(run, run.WithoutWaiting(client.Admin), groups));
+        GroupDescription group = groups[0];
         var readingRebalances = run.TryReadAsync("rebalances", limit => client.Admin.DescribeRebalancesAsync(group.Id, limit));
         GroupLag? lag = await run.TryReadAsync("offsets", limit => run.WithoutWaiting(client.Admin).DescribeGroupLagAsync(group.Id, limit));
         run.WarnOfUnreadEnds(lag is null ? [] : [lag]);
         IReadOnlyList<TopicPartitionOffset>? committed = lag is null || group.Kind == GroupKind.Share
             ? null
             : await run.TryReadAsync("blocks", limit => client.Admin.ListGroupOffsetsAsync(group.Id, null, limit));
+        List<(string, Cell)> details = [.. Describe(group, lag, committed)];
+        if (group.Kind == GroupKind.Share) details.AddRange(await DescribeLettersAsync(run, client.Admin, group.Id));
+        details.AddRange(RebalanceRows.Describe(await readingRebalances));
+        run.Print(Table.OfDetails([.. details]));
+        return ExitCode.Ok;
+    }
+
+    private static async Task<int> DescribeAllAsync(CommandRun run, IAdminClient admin, GroupDescription[] groups)
+    {
+        var listings = groups.Select(static group => new GroupListing(group.Id, group.Kind, group.State, group.ProtocolType));
+        GroupStanding[] standings = await GroupStanding.ReadAsync(admin, listings, CancellationToken.None);
+        var lags = (await admin.ReadLagsAsync(standings, CancellationToken.None)).ToDictionary(static lag => lag.Group);
+        if (GroupLags.DescribeGaps(standings) is { } gap) run.Warn(gap);
+        run.WarnOfUnreadEnds(lags.Values);
+        run.PrintEach([.. groups.Zip(standings, (one, standing) => Describe(one, lags.GetValueOrDefault(one.Id), standing.Committed))]);
+        return ExitCode.Ok;
+    }
+
+    private static (string, Cell)[] Describe(GroupDescription group, GroupLag? lag, IReadOnlyList<TopicPartitionOffset>? committed)
+    {
         List<(string, Cell)> details =
         [
             ("group", group.Id),
@@ -49,10 +74,7 @@ internal sealed class GroupDescribe : FriendlyCommand
         ];
         if (group.Topology is { } topology)
             details.AddRange(("subtopologies", GroupRows.ListSubtopologies(topology)), ("tasks", GroupRows.ListTasks(group)));
-        if (group.Kind == GroupKind.Share) details.AddRange(await DescribeLettersAsync(run, client.Admin, group.Id));
-        details.AddRange(RebalanceRows.Describe(await readingRebalances));
-        run.Print(Table.OfDetails([.. details]));
-        return ExitCode.Ok;
+        return [.. details];
     }
 
     private static async Task<(string, Cell)[]> DescribeLettersAsync(CommandRun run, IAdminClient admin, string group)

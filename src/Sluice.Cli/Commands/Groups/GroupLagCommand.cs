@@ -10,7 +10,7 @@ internal sealed class GroupLagCommand : FriendlyCommand
 {
     private readonly Argument<string[]> _groups = new("GROUP")
     {
-        Description = "The name of a group. Default: all groups.", Arity = ArgumentArity.ZeroOrMore,
+        Description = $"{GroupChoice.Help} Default: all groups.", Arity = ArgumentArity.ZeroOrMore,
     };
 
     private readonly Option<bool> _watch = new("--watch", "-w")
@@ -34,9 +34,9 @@ internal sealed class GroupLagCommand : FriendlyCommand
     {
         await using KafkaClient client = await run.ConnectAsync(showsWarnings: !run.Get(_watch));
         string[] names = [.. run.Get(_groups).Distinct()];
-        GroupCensus census = names is []
-            ? await run.ListGroupsAsync(client.Admin)
-            : ToCensus(await client.Admin.RequireGroupsAsync(names));
+        var choice = new GroupChoice(run, client.Admin, GroupScope.All);
+        GroupCensus census = names is [] ? await run.ListGroupsAsync(client.Admin) : ToCensus(await choice.FindAsync(names));
+        if (choice.HasPattern) names = [.. census.Groups.Select(static group => group.Id)];
 
         // The lag is the result here, so a broker that has just failed is waited for. A partition without a leader may stay so for hours.
         IAdminClient admin = client.Admin.WithPatience(Timeout.InfiniteTimeSpan);
@@ -47,7 +47,7 @@ internal sealed class GroupLagCommand : FriendlyCommand
         if (isComplete && lags.All(static lag => lag.Partitions.Count == 0)) run.Say("No offsets have been committed.");
         if (run.Get(_watch)) await WatchAsync(run, client.Admin, names, lags);
         else run.Print(GroupRows.ListLag(lags));
-        return isComplete ? ExitCode.Ok : ExitCode.PartlyDone;
+        return choice.Finish(isComplete ? ExitCode.Ok : ExitCode.PartlyDone);
     }
 
     private static GroupCensus ToCensus(IEnumerable<GroupDescription> groups) =>

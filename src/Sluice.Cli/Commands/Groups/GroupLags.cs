@@ -13,7 +13,8 @@ internal static class GroupLags
     {
         GroupCensus census = await GroupCensus.ReadAsync(admin, CancellationToken.None);
         if (census.Gap is not null) run.Warn(census.Gap);
-        if (await run.TryReadAsync("coordinators", FindCoordinatorGapAsync(run.WithoutWaiting(admin))) is { } gap) run.Warn(gap);
+        Task<string?> finding = GroupCensus.FindCoordinatorGapAsync(run.WithoutWaiting(admin), CancellationToken.None);
+        if (await run.TryReadAsync("coordinators", finding) is { } gap) run.Warn(gap);
         return census;
     }
 
@@ -41,13 +42,6 @@ internal static class GroupLags
             from reader in groups from lag in reader.Partitions where lag.End.IsSpecial select lag.Partition;
         if (unread.Distinct().Order().ToArray() is not [_, ..] names) return;
         run.Warn($"The lag is unknown in {Sentences.List(names)}, whose end can't be read now. 'sluice cluster health' looks closer.");
-    }
-
-    /// <summary>It asks for the topic only while a broker is down, because many users may not, and brokers log each denial.</summary>
-    public static async Task<string?> FindCoordinatorGapAsync(IAdminClient admin)
-    {
-        if (!(await admin.DescribeClusterAsync()).Brokers.Any(static broker => broker.IsFenced)) return null;
-        return GroupCensus.FindCoordinatorGap((await admin.DescribeTopicsAsync([GroupCensus.OffsetsTopic]))[0].Value);
     }
 
     /// <summary>The source topics of a task can differ in size, so a streams group may seem to read partitions that don't exist.</summary>

@@ -1,7 +1,9 @@
 using System.CommandLine;
+using Sluice.Administration;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Inspection;
+using Sluice.Inspection.Resetting;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -10,7 +12,7 @@ internal sealed class GroupReset : FriendlyCommand
 {
     private const SharedFlags Flags = SharedFlags.Cluster | SharedFlags.Output | SharedFlags.DryRun | SharedFlags.Yes;
 
-    private readonly Argument<string> _group = new("GROUP") { Description = "The name of the group. Its consumers must be stopped." };
+    private readonly Argument<string> _group = new("GROUP") { Description = $"{GroupChoice.Help} Its consumers must be stopped." };
 
     private readonly Option<string?> _to = new("--to")
     {
@@ -34,7 +36,7 @@ internal sealed class GroupReset : FriendlyCommand
 
     private readonly Option<string[]> _topics = new("--topic", "-t")
     {
-        HelpName = "TOPIC", Description = "Only this topic. May be repeated. Default: all in which the group has offsets.",
+        HelpName = "TOPIC", Description = "Only this topic or pattern. May be repeated. Default: all in which the group has offsets.",
     };
 
     private readonly Option<bool> _state = new("--state")
@@ -63,6 +65,7 @@ internal sealed class GroupReset : FriendlyCommand
             new("Read everything again", $"{scope.Command} reset billing --to start"),
             new("See what going back an hour would do", $"{scope.Command} reset billing --to @-1h --dry-run"),
             new("Skip one bad record, without a question", $"{scope.Command} reset billing -t orders -p 3 --shift 1 --yes"),
+            new("Let several groups skip all that waits", $"{scope.Command} reset 'test-*' --to end"),
             new("Take back the last reset or deletion, whoever made it", $"{scope.Command} reset billing --undo"),
         ];
     }
@@ -75,47 +78,34 @@ internal sealed class GroupReset : FriendlyCommand
         if ((run.Get(_to) is null) == (run.Get(_shift) is null))
             throw CommandFailedException.Usage($"Say where the group goes on, with either --to or --shift.\n--to takes {Position.Forms}.");
         Position to = run.Get(_to) is { } text ? Position.Parse(_to.Name, text, DateTimeOffset.UtcNow) : Position.End;
-        string name = run.Get(_group);
         await using KafkaClient client = await run.ConnectAsync();
         IAdminClient admin = client.Admin;
+        var choice = new GroupChoice(run, admin, _scope);
+        GroupDescription[] groups = await FindGroupsAsync(run, admin, choice);
+        if (deletesState && choice.HasPattern)
+            throw CommandFailedException.Usage("--state deletes topics, so it takes the name of one group, and no pattern.");
+        GroupMoves[] plans = await PlanAsync(run, admin, to, choice, groups);
+        var state = new StateReset(run, admin);
+        if (deletesState) return await state.StartOverAsync(plans[0]);
+        string advice = choice.HasPattern ? "" : " Add --state to delete it and start over.";
+        if (groups.Length > 0) plans = await state.KeepStateAsync(plans, run.Get(_topics) ?? [], advice);
+        var reset = new ResetRun(run, admin);
+        return choice.Finish(await (choice.HasPattern ? reset.RunAsync(plans) : reset.RunAsync(plans[0])));
+    }
 
-        // With a topic, a group can get its first offsets before any consumer has joined it.
-        GroupDescription? group = run.Get(_topics) is [_, ..]
-            ? await _scope.TryFindAsync(admin, name)
-            : await _scope.FindAsync(admin, name);
-        bool isShare = _scope.IsShareOnly || group?.Kind == GroupKind.Share;
-        if (group is null) run.Warn($"There is no group \"{name}\" yet. A reset creates it.{await ExplainAbsenceAsync(admin, name)}");
-        else if (GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
-        OffsetMove[] plan = await PlanAsync(run, admin, to, group is null ? [] : await GroupOffsetReader.ReadAsync(admin, name, isShare));
-        if (deletesState && isShare) throw CommandFailedException.Usage($"The share group \"{name}\" has no state. Leave out --state.");
-        ApplicationTopics topics = group is null || isShare ? ApplicationTopics.None : await FindStateAsync(run, admin, name);
-        var state = new StateReset(run, admin, name, topics);
-        if (deletesState) return await state.StartOverAsync(plan);
-        plan = state.KeepState(plan, run.Get(_topics) ?? []);
-        run.Print(OffsetMove.List(plan));
-
-        // A share group also forgets what it has finished behind its start, so a reset to the same offset changes something.
-        var moves = plan.Where(move => isShare || move.From != move.To).ToDictionary(static move => move.Partition);
-        if (moves.Count == 0) return run.Finish($"The group \"{name}\" is there already, so nothing was changed.");
-        if (run.IsDryRun) return run.Finish($"The group \"{name}\" would {OffsetMove.Summarize(moves.Values)}. Nothing was changed.");
-        run.Confirm($"After the reset, the group \"{name}\" will {OffsetMove.Summarize(moves.Values)}.");
-        var offsets = moves.Values.Select(static move => new TopicPartitionOffset(move.Partition.Topic, move.Partition.Partition, move.To));
-        var results = await (isShare ? admin.AlterShareGroupOffsetsAsync(name, offsets) : admin.AlterGroupOffsetsAsync(name, offsets));
-        OffsetMove[] done = [.. results.Where(static one => one.Error is null).Select(one => moves[one.Item])];
-        if (done.Length > 0) run.Say($"Reset the group \"{name}\". It will {OffsetMove.Summarize(done)}.");
-        return run.Report(results);
+    /// <summary>Returns none for a new group. With a topic, that can get its first offsets before any consumer has joined it.</summary>
+    private async Task<GroupDescription[]> FindGroupsAsync(CommandRun run, IAdminClient admin, GroupChoice choice)
+    {
+        string name = run.Get(_group);
+        if (run.Get(_topics) is not [_, ..]) return await choice.FindAsync(name);
+        if (await choice.TryMatchAsync(name) is [_, ..] matches) return matches;
+        if (await _scope.TryFindAsync(admin, name) is { } group) return [group];
+        run.Warn($"There is no group \"{name}\" yet. A reset creates it.{await ExplainAbsenceAsync(admin, name)}");
+        return [];
     }
 
     private static async Task<string> ExplainAbsenceAsync(IAdminClient admin, string name) =>
         await UndoHints.DescribeDeletedGroupAsync(admin, name) is { } deletion ? $"\n{deletion}" : await admin.SuggestGroupAsync(name);
-
-    /// <summary>A reset that keeps the state must not depend on brokers that have nothing to do with the group.</summary>
-    private async Task<ApplicationTopics> FindStateAsync(CommandRun run, IAdminClient admin, string name)
-    {
-        if (DeletesState(run)) return await ApplicationTopics.FindAsync(admin, name);
-        return await run.TryReadAsync("checks for streams state", ApplicationTopics.FindAsync(run.WithoutWaiting(admin), name))
-            ?? ApplicationTopics.None;
-    }
 
     private bool DeletesState(CommandRun run)
     {
@@ -133,33 +123,57 @@ internal sealed class GroupReset : FriendlyCommand
         return await new ResetUndo(run, client.Admin, _scope, run.Get(_group)).RunAsync(run.Get(_entry), IsChosen);
 
         bool IsChosen(TopicPartition partition) =>
-            (topics is [] || topics.Contains(partition.Topic)) && (numbers is [] || numbers.Contains(partition.Partition));
+            NamePattern.Admits(topics, partition.Topic) && (numbers is [] || numbers.Contains(partition.Partition));
     }
 
-    private async Task<OffsetMove[]> PlanAsync(CommandRun run, IAdminClient admin, Position to, Dictionary<TopicPartition, Offset> current)
+    /// <summary>Asks for each topic once, however many groups read it.</summary>
+    private async Task<GroupMoves[]> PlanAsync(
+        CommandRun run, IAdminClient admin, Position to, GroupChoice choice, GroupDescription[] groups)
     {
-        string group = run.Get(_group);
+        string word = run.Get(_group);
         int[] numbers = _partitions.Read(run);
-        IEnumerable<string> names = run.Get(_topics) is [_, ..] named ? named : current.Keys.Select(static one => one.Topic);
-        TopicDescription[] topics = await admin.FindTopicsAsync(names);
-        IReadOnlyList<FoundPosition> found = await to.FindAsync(admin, [.. topics.SelectMany(topic => topic.SelectPartitions(numbers))]);
-        if (to.ExplainOvershoot(found, DateTimeOffset.UtcNow) is { } doubt)
-        {
-            // Whoever writes a time wants to read records again, and would skip them all.
-            if (to is Position.AtOffset { LooksLikeTime: true })
-                throw CommandFailedException.Usage($"Nothing was changed.\n{doubt} --to end skips all records.");
-            run.Warn(doubt);
-        }
-        OffsetMove[] plan = [.. found.Select(Plan).OfType<OffsetMove>()];
-        return plan.Length > 0
-            ? plan
-            : throw CommandFailedException.NotFound($"The group \"{group}\" has no offsets to move.\nGive it some with --topic and --to.");
+        HashSet<string> named = [.. (await admin.ChooseTopicsAsync(run.Get(_topics) ?? [])).Select(static topic => topic.Name)];
+        var committed = await GroupOffsets.ReadAsync(admin, groups);
+        if (groups is []) committed[word] = [];
+        GroupDescription[] stopped = choice.KeepStopped(Array.FindAll(groups, one => !choice.HasPattern || ListTopics(one.Id).Any()));
+        (string Name, bool IsShare)[] chosen = groups is []
+            ? [(word, _scope.IsShareOnly)]
+            : [.. stopped.Select(static group => (group.Id, group.Kind == GroupKind.Share))];
 
-        OffsetMove? Plan(FoundPosition one)
+        TopicDescription[] topics = await admin.FindTopicsAsync(chosen.SelectMany(group => ListTopics(group.Name)).Distinct());
+        TopicPartition[] partitions = [.. topics.SelectMany(topic => topic.SelectPartitions(numbers))];
+        OffsetTarget target = run.Get(_shift) is { } shift ? OffsetTarget.Shift(shift) : to.ToTarget();
+        LeaderOffsets leaders = await LeaderOffsets.ReadAsync(admin, partitions, target);
+        if (partitions.Length > 0) CheckOvershoot(run, to, to.Locate(partitions, leaders));
+
+        ILookup<string, TopicPartition> byTopic = partitions.ToLookup(static partition => partition.Topic);
+        List<GroupMoves> plans = [];
+        foreach ((string name, bool isShare) in chosen)
         {
-            long? from = current.TryGetValue(one.Partition, out Offset offset) && !offset.IsSpecial ? offset.Value : null;
-            if (run.Get(_shift) is not { } shift) return new OffsetMove(one.Partition, from, one.Offset);
-            return from is null ? null : new OffsetMove(one.Partition, from, Math.Clamp(offset.Value + shift, one.Start, one.End));
+            OffsetMove[] moves = leaders.PlanMoves(target, ListTopics(name).SelectMany(topic => byTopic[topic]), committed[name]);
+            if (moves.Length > 0) plans.Add(new GroupMoves(name, isShare, moves));
         }
+        if (plans.Count > 0) return [.. plans];
+        throw CommandFailedException.NotFound(choice.HasPattern
+            ? $"No group that matches \"{word}\" has such offsets.\n'sluice group lag' shows those they have."
+            : $"The group \"{word}\" has no offsets to move.\nGive it some with --topic and --to.");
+
+        // Only a group that is named gets offsets in a topic that it has never read.
+        IEnumerable<string> ListTopics(string group)
+        {
+            IEnumerable<string> read = committed[group].Keys.Select(static partition => partition.Topic).Distinct();
+            if (named.Count == 0) return read;
+            return choice.HasPattern ? read.Where(named.Contains) : named;
+        }
+    }
+
+    private static void CheckOvershoot(CommandRun run, Position to, FoundPosition[] found)
+    {
+        if (to.ExplainOvershoot(found, DateTimeOffset.UtcNow) is not { } doubt) return;
+
+        // Whoever writes a time wants to read records again, and would skip them all.
+        if (to is Position.AtOffset { LooksLikeTime: true })
+            throw CommandFailedException.Usage($"Nothing was changed.\n{doubt} --to end skips all records.");
+        run.Warn(doubt);
     }
 }

@@ -1,7 +1,9 @@
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
 using Sluice.Inspection.Audit;
+using Sluice.Inspection.Resetting;
 using Sluice.Inspection.Undoing;
 
 namespace Sluice.Cli.Commands.Groups;
@@ -22,12 +24,11 @@ internal sealed class ResetUndo(CommandRun run, IAdminClient admin, GroupScope s
             run.Warn(HumanText.Escape($"The group had not read on since an earlier {earlier.Origin}.")
                 + $"\n--entry {earlier.Source.Id} restores the offsets from before that.");
         }
-        OffsetMove[] all = [.. plan.Moves.Select(static move => new OffsetMove(move.Partition, move.From, move.To) { IsUndo = true })];
-        run.Print(OffsetMove.List(all));
+        run.Print(MoveText.List(plan.Moves, isUndo: true));
 
-        OffsetMove[] moves = Array.FindAll(all, static move => move.From != move.To);
+        OffsetMove[] moves = [.. plan.Moves.Where(static move => move.From != move.To)];
         List<string> effects = [];
-        if (moves.Length > 0) effects.Add(OffsetMove.Summarize(moves));
+        if (moves.Length > 0) effects.Add(MoveText.Summarize(moves, isUndo: true));
         if (plan.Removals.Count > 0) effects.Add($"have no offset in {UndoRules.Name(plan.Removals)}");
         string effect = string.Join(" and ", effects);
         if (effects is []) return Finish(plan, $"The group \"{name}\" has nothing to restore, so nothing was changed.");
@@ -46,6 +47,7 @@ internal sealed class ResetUndo(CommandRun run, IAdminClient admin, GroupScope s
         catch (UndoException refusal)
         {
             string hint = $"'sluice audit --group {UndoHints.QuoteForShell(name)}' lists the entries, and --entry ID chooses one.";
+            if (group is null && NamePattern.IsPattern(name)) hint = $"--undo takes the name of one group, and no pattern. {hint}";
             throw refusal.Reason switch
             {
                 UndoRefusal.NoAuditLog => new CommandFailedException(refusal.Message),

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Sluice.Administration;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.Resetting;
 
 namespace Sluice.Cli.Commands.Lookups;
 
@@ -37,17 +39,20 @@ internal abstract record Position
     /// <returns>The partitions in their order, each with its bounds and the offset.</returns>
     public async Task<IReadOnlyList<FoundPosition>> FindAsync(
         IPartitionAdmin admin, IReadOnlyCollection<TopicPartition> partitions, IsolationLevel isolation = IsolationLevel.ReadUncommitted,
-        CancellationToken stop = default)
-    {
-        Dictionary<TopicPartition, long> starts = await ListAsync(OffsetSpec.Earliest);
-        Dictionary<TopicPartition, long> ends = await ListAsync(OffsetSpec.Latest);
-        Dictionary<TopicPartition, long> timed = this is AtTime at ? await ListAsync(OffsetSpec.At(at.Time)) : ends;
-        return [.. partitions.Order().Select(one => Locate(one, starts[one], Math.Max(starts[one], ends[one]), timed[one]))];
+        CancellationToken stop = default) =>
+        Locate(partitions, await LeaderOffsets.ReadAsync(admin, partitions, ToTarget(), isolation, stop));
 
-        async Task<Dictionary<TopicPartition, long>> ListAsync(OffsetSpec spec) =>
-            (await admin.ListOffsetsAsync(partitions, spec, isolation, stop))
-            .ToDictionary(static one => one.Item, static one => one.EnsureSuccess().Offset.Value);
-    }
+    /// <summary>Does the same with what was read for <see cref="ToTarget"/>.</summary>
+    public FoundPosition[] Locate(IEnumerable<TopicPartition> partitions, LeaderOffsets leaders) =>
+        [.. partitions.Order().Select(partition => Locate(partition, leaders))];
+
+    public OffsetTarget ToTarget() => this switch
+    {
+        AfterStart after => OffsetTarget.AfterStart(after.Count),
+        BeforeEnd before => OffsetTarget.BeforeEnd(before.Count),
+        AtOffset at => OffsetTarget.At(at.Offset),
+        _ => OffsetTarget.Since(((AtTime)this).Time),
+    };
 
     /// <summary>Says why the position was taken for the end although it names something else, or returns null.</summary>
     public string? ExplainOvershoot(IEnumerable<FoundPosition> found, DateTimeOffset now) => this switch
@@ -62,16 +67,14 @@ internal abstract record Position
     private static long? ParseNumber(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    private FoundPosition Locate(TopicPartition partition, long start, long end, long timed)
+    private FoundPosition Locate(TopicPartition partition, LeaderOffsets leaders)
     {
-        long wanted = this switch
-        {
-            AfterStart after => start + Math.Min(after.Count, end - start),
-            BeforeEnd before => end - before.Count,
-            AtOffset at => at.Offset,
-            _ => timed < 0 ? end : timed,
-        };
-        return new FoundPosition(partition, start, end, Math.Clamp(wanted, start, end));
+        long start = leaders.GetStart(partition);
+        long end = Math.Max(start, leaders.GetEnd(partition));
+        long offset = ToTarget().Locate(committed: null, leaders.Of(partition))!.Value;
+
+        // The first record since a time may have arrived after the end was read.
+        return new FoundPosition(partition, start, end, OffsetTarget.Limit(offset, start, end));
     }
 
     public sealed record AfterStart(long Count) : Position;

@@ -24,26 +24,36 @@ internal sealed class ReplicaAlteration(CommandRun run, IAdminClient admin, int 
 
     private readonly ProgressBar _bar = new(run.Terminal, HumanText.FormatSize);
 
+    public int Factor => factor;
+
     private string Replicas => HumanText.FormatCount(factor, "replica");
+
+    /// <summary>Returns the changes that follow the moves: a higher minimum must wait for the replicas that it counts on.</summary>
+    public static ConfigChange[] FindLater(ReplicationFactorChange change, ConfigChange[] changes) =>
+        change.Plan.Lowers ? [] : Array.FindAll(changes, SetsMinimum);
+
+    /// <summary>Plans the moves for topics whose settings change too, and shows them.</summary>
+    public async Task<ReplicationFactorChange> PlanAsync(string[] topics, ConfigChange[] changes)
+    {
+        Dictionary<string, int> newMinimums = [];
+        if (Array.FindLast(changes, SetsMinimum) is { } minimum)
+        {
+            await admin.AlterConfigAsync(ConfigTarget.Topic(topics[0]), [minimum], validateOnly: true);
+            newMinimums = topics.ToDictionary(static topic => topic, _ => int.Parse(minimum.Value!, CultureInfo.InvariantCulture));
+        }
+        Dictionary<string, int> factors = topics.ToDictionary(static topic => topic, _ => factor);
+        ReplicationFactorChange change = await ReplicationFactorChange.PlanAsync(await DescribeClusterAsync(), factors, newMinimums);
+        Show(change);
+        return change;
+    }
 
     /// <summary>Changes one topic, and its settings with it.</summary>
     public async Task AlterAsync(string topic, ConfigChange[] changes)
     {
         ConfigTarget target = ConfigTarget.Topic(topic);
-        ConfigChange[] minimum = Array.FindAll(changes, static change => change is { Name: MinimumSetting, Value: not null });
-        Dictionary<string, int> newMinimums = [];
-        if (minimum is [.., var last])
-        {
-            await admin.AlterConfigAsync(target, minimum, validateOnly: true);
-            newMinimums[topic] = int.Parse(last.Value!, CultureInfo.InvariantCulture);
-        }
-        var factors = new Dictionary<string, int> { [topic] = factor };
-        ReplicationFactorChange change = await ReplicationFactorChange.PlanAsync(await DescribeClusterAsync(), factors, newMinimums);
-        Show(change);
+        ReplicationFactorChange change = await PlanAsync([topic], changes);
         if (change.Plan.Lowers && !run.IsDryRun) run.Confirm($"This deletes all but {Replicas} of each partition of \"{topic}\".");
-
-        // A higher minimum must wait for the replicas that it counts on.
-        ConfigChange[] later = change.Plan.Lowers ? [] : minimum;
+        ConfigChange[] later = FindLater(change, changes);
         if (changes.Except(later).ToArray() is [_, ..] first) await SettingChanges.ApplyAsync(run, admin, target, first);
         await MoveAsync(change);
         run.Say(change.IsEmpty
@@ -74,6 +84,8 @@ internal sealed class ReplicaAlteration(CommandRun run, IAdminClient admin, int 
 
     public void Dispose() => _bar.Dispose();
 
+    private static bool SetsMinimum(ConfigChange change) => change is { Name: MinimumSetting, Value: not null };
+
     private async Task<BalancedCluster> DescribeClusterAsync() =>
         new(admin, run.Cluster!.Address, await admin.DescribeClusterAsync(), warning =>
         {
@@ -87,7 +99,7 @@ internal sealed class ReplicaAlteration(CommandRun run, IAdminClient admin, int 
         foreach (string warning in change.Plan.Warnings) run.Warn(warning);
     }
 
-    private Task MoveAsync(ReplicationFactorChange change) =>
+    public Task MoveAsync(ReplicationFactorChange change) =>
         run.IsDryRun ? Task.CompletedTask : change.RunAsync(_bar, run, rate, run.Terminal.ListenForStop());
 
     /// <summary>Internal topics get a minimum of their own at their creation: 1 on a single broker, but 2 with three replicas.</summary>

@@ -12,7 +12,7 @@ internal sealed class TopicAlter : FriendlyCommand
 {
     private const string Summary = "Changes the partitions, the replication factor or the settings of a topic.";
 
-    private readonly Argument<string?> _topic = new("TOPIC") { Description = "The name of the topic.", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Argument<string?> _topic = new("TOPIC") { Description = TopicChoice.Help, Arity = ArgumentArity.ZeroOrOne };
 
     private readonly Option<int?> _partitions = new("--partitions", "-p")
     {
@@ -58,6 +58,7 @@ internal sealed class TopicAlter : FriendlyCommand
         [
             new("Grow to twelve partitions", "sluice topic alter orders -p 12"),
             new("Keep records for 30 days", "sluice topic alter orders -c retention.ms=30d"),
+            new("Change several topics, after a plan and a question", "sluice topic alter 'tmp-*' -c retention.ms=1d"),
             new("Give all topics three replicas after the cluster has grown", "sluice topic alter --all --replicas 3"),
         ];
     }
@@ -76,7 +77,10 @@ internal sealed class TopicAlter : FriendlyCommand
                 "Nothing was named that should change.\nAdd -p N, -r N, -c SETTING=VALUE or --unset SETTING.");
         }
         await using KafkaClient client = await run.ConnectAsync();
-        return await AlterAsync(run, client, target, changes, rate);
+        if (!NamePattern.IsPattern(target.Name)) return await AlterAsync(run, client, target, changes, rate);
+        TopicDescription[] topics = await client.Admin.ChooseTopicsAsync(target.Name);
+        using ReplicaAlteration? replicas = run.Get(_replicas) is { } factor ? new(run, client.Admin, factor, rate) : null;
+        return await new PatternAlteration(run, client.Admin, topics).RunAsync(changes, run.Get(_partitions), replicas);
     }
 
     private long? ReadThrottle(CommandRun run)
@@ -92,7 +96,7 @@ internal sealed class TopicAlter : FriendlyCommand
         if (run.Get(_replicas) is not { } factor) throw CommandFailedException.Usage("--all needs --replicas.");
         if (run.Get(_topic) is not null) throw CommandFailedException.Usage("Name a topic or use --all, but not both.");
         if (run.Get(_partitions) is not null || run.Get(_settings) is [_, ..] || run.Get(_unset) is [_, ..])
-            throw CommandFailedException.Usage("--all changes only the replication factor. Name a topic for other changes.");
+            throw CommandFailedException.Usage("--all changes only the replication factor. For others, use a name or a pattern.");
         await using KafkaClient client = await run.ConnectAsync();
         using var replicas = new ReplicaAlteration(run, client.Admin, factor, rate);
         await replicas.RaiseAllAsync();
@@ -108,7 +112,7 @@ internal sealed class TopicAlter : FriendlyCommand
             throw new CommandFailedException($"{has}, and none can be removed.\nCreate a topic with fewer, and copy the records into it.");
 
         // The partitions are checked first, so that the settings don't change if they are refused.
-        if (after > before) await CheckGrowthAsync(run, client.Admin, topic, after);
+        if (after > before && await TopicGrowth.CheckAsync(client.Admin, [topic], after) is [_]) run.Warn(TopicGrowth.CompactionWarning);
         if (run.Get(_replicas) is { } factor)
         {
             using var replicas = new ReplicaAlteration(run, client.Admin, factor, rate);
@@ -119,14 +123,5 @@ internal sealed class TopicAlter : FriendlyCommand
         if (after > before) run.Say($"The topic \"{topic.Name}\" {(run.IsDryRun ? "would have" : "now has")} {after} partitions.");
         else if (run.Get(_partitions) is not null) run.Say($"{has} already.");
         return ExitCode.Ok;
-    }
-
-    private static async Task CheckGrowthAsync(CommandRun run, IAdminClient admin, TopicDescription topic, int partitions)
-    {
-        if (await TopicRoles.FindSchemaTopicAsync(admin, [topic]) is { } schemas)
-            throw new CommandFailedException($"Nothing was changed.\n{TopicRoles.DescribeGrowth(schemas)}");
-        await admin.CreatePartitionsAsync(topic.Name, partitions, validateOnly: true);
-        if ((await admin.FindCleanupPolicyAsync(topic.Name))?.Contains("compact", StringComparison.Ordinal) == true)
-            run.Warn("Most keys move to another partition. Compaction never replaces their values in the old one.");
     }
 }

@@ -13,12 +13,13 @@ namespace Sluice.Cli.Commands.Topics;
 /// <summary><c>sluice topic describe</c>.</summary>
 internal sealed class TopicDescribe : FriendlyCommand
 {
-    private readonly Argument<string> _topic = new("TOPIC") { Description = "The name of the topic." };
+    private readonly Argument<string> _topic = new("TOPIC") { Description = TopicChoice.Help };
 
     public TopicDescribe()
         : base("describe", "Shows the partitions and settings of a topic, and who uses it.", SharedFlags.Cluster | SharedFlags.Output)
     {
         Add(_topic);
+        Remarks = "With a pattern, the clients are left out, and JSON is an array.";
         Examples =
         [
             new("Look at a topic", "sluice topic describe orders"),
@@ -29,6 +30,8 @@ internal sealed class TopicDescribe : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
+        if (NamePattern.IsPattern(run.Get(_topic)))
+            return await DescribeAllAsync(run, run.WithoutWaiting(client.Admin), await client.Admin.ChooseTopicsAsync(run.Get(_topic)));
         TopicDescription topic = await client.Admin.FindTopicAsync(run.Get(_topic));
         await UndoHints.WarnOfNamesakesAsync(run, client.Admin, [topic.Name]);
         IAdminClient admin = run.WithoutWaiting(client.Admin);
@@ -36,14 +39,40 @@ internal sealed class TopicDescribe : FriendlyCommand
         var readingGroups = run.TryReadAsync("groups", ReadGroupsAsync(run, admin));
         var readingClients = run.TryReadAsync("clients", limit => admin.DescribeTopicActivityAsync(topic.Name, limit));
         TopicContents contents = await TopicContents.ReadAsync(run, admin, [topic]);
-        IReadOnlyDictionary<string, ConfigValue> settings = await readingSettings ?? new Dictionary<string, ConfigValue>();
+        (string, Cell)[] details = Describe(topic, contents, await readingSettings, await readingGroups ?? []);
+        run.Print(Table.OfDetails([.. details, .. TopicClientRows.Describe(run, await readingClients)]));
+        return ExitCode.Ok;
+    }
+
+    private static async Task<int> DescribeAllAsync(CommandRun run, IAdminClient admin, TopicDescription[] topics)
+    {
+        var readingGroups = run.TryReadAsync("groups", ReadGroupsAsync(run, admin));
+        TopicContents contents = await TopicContents.ReadAsync(run, admin, topics);
+        IEnumerable<ConfigTarget> targets = topics.Select(static topic => ConfigTarget.Topic(topic.Name));
+        var described = await PartialResults.ReadAsync(targets, all => admin.DescribeConfigsAsync(all));
+        if (described.FirstOrDefault(static one => !one.IsSuccess)?.Error is { } error)
+            run.Warn($"Some settings are left out. {error.Reason}");
+        var settings = described.ToDictionary(static one => one.Item.Name, static one => one.Value);
+        ILookup<string, GroupStanding> readers =
+            (from reader in await readingGroups ?? []
+             from topic in reader.ListPartitions().Select(static partition => partition.Topic).Distinct()
+             select (topic, reader)).ToLookup(static pair => pair.topic, static pair => pair.reader);
+        run.PrintEach([.. topics.Select(topic => Describe(topic, contents, settings[topic.Name], readers[topic.Name]))]);
+        return ExitCode.Ok;
+    }
+
+    private static (string, Cell)[] Describe(
+        TopicDescription topic, TopicContents contents, IReadOnlyDictionary<string, ConfigValue>? settings,
+        IEnumerable<GroupStanding> readers)
+    {
+        settings ??= new Dictionary<string, ConfigValue>();
         var groups = new Table("group", "lag");
-        foreach (GroupStanding group in (await readingGroups ?? []).OrderBy(static group => group.Listing.Kind == GroupKind.Share))
+        foreach (GroupStanding group in readers.OrderBy(static group => group.Listing.Kind == GroupKind.Share))
         {
             LagSum? lag = group.Starts is { } starts ? SumShareLag(starts, topic.Name) : SumLag(group, topic.Name, contents);
             if (lag is not null) groups.Add(group.Listing.Id, GroupRows.DescribeLag(lag.Value));
         }
-        run.Print(Table.OfDetails(
+        return
         [
             ("topic", topic.Name),
             ("id", topic.Id.ToString()),
@@ -54,9 +83,7 @@ internal sealed class TopicDescribe : FriendlyCommand
             ("partitions", ListPartitions(topic, contents)),
             ("settings", SettingRows.List(settings.Where(static one => one.Value.Origin == ConfigOrigin.Topic))),
             ("groups", groups),
-            .. TopicClientRows.Describe(run, await readingClients),
-        ]));
-        return ExitCode.Ok;
+        ];
     }
 
     private static Cell DescribeRetention(string? value) =>

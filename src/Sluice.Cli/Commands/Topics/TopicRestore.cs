@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
 using Sluice.Inspection.Restoring;
 
 namespace Sluice.Cli.Commands.Topics;
@@ -13,7 +15,7 @@ internal sealed class TopicRestore : FriendlyCommand
 
     private readonly Argument<string[]> _topics = new("NAME")
     {
-        Description = "The name that a topic had.",
+        Description = "The name that a topic had, or a pattern such as 'tmp-*'.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
@@ -53,15 +55,16 @@ internal sealed class TopicRestore : FriendlyCommand
     {
         string[] names = [.. run.Get(_topics).Distinct()];
         if (run.Get(_all) == (names.Length > 0)) throw CommandFailedException.Usage("Name the topics to restore, or use --all.");
-        if (names.Length != 1 && (run.Get(_as) ?? run.Get(_id)) is not null)
+        if ((names.Length != 1 || NamePattern.IsPattern(names[0])) && (run.Get(_as) ?? run.Get(_id)) is not null)
             throw CommandFailedException.Usage("--as and --id are for one topic.");
-        foreach (string name in run.Get(_as) is { } other ? [other] : names)
+        foreach (string name in run.Get(_as) is { } other ? [other] : Array.FindAll(names, static one => !NamePattern.IsPattern(one)))
         {
             if (NewTopic.FindNameProblem(name) is { } problem) throw CommandFailedException.Usage(problem);
         }
         await using KafkaClient client = await run.ConnectAsync();
         RestorableTopic[] all = await RestorableTopic.ListAsync(client.Admin);
         if (run.Get(_all)) names = [.. all.Select(static topic => topic.Name).Distinct().Order(StringComparer.Ordinal)];
+        else names = [.. names.SelectMany(word => Expand(word, all)).Distinct()];
         if (names.Length == 0) return await DeletedTopics.PrintAsync(run, client.Admin);
 
         int[] codes = new int[names.Length];
@@ -80,6 +83,13 @@ internal sealed class TopicRestore : FriendlyCommand
             }
         });
         return codes.Contains(ExitCode.Ok) && codes.Any(static code => code != ExitCode.Ok) ? ExitCode.PartlyDone : codes[0];
+    }
+
+    private static string[] Expand(string word, RestorableTopic[] all)
+    {
+        if (!NamePattern.IsPattern(word)) return [word];
+        string[] names = [.. from topic in all where NamePattern.Matches(word, topic.Name) select topic.Name];
+        return names.Length > 0 ? names : throw CommandFailedException.NotFound(PatternsArgument.DescribeNoMatch("deleted topic", word));
     }
 
     /// <summary>The controller confirms a restore that is done, and refuses it for any other topic that exists.</summary>

@@ -1,6 +1,7 @@
 using Sluice.Cli.Support.Java;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Inspection.Resetting;
 
 namespace Sluice.Cli.Tools.Groups;
 
@@ -42,7 +43,7 @@ internal sealed class ApplicationReset(IAdminClient admin, ToolArguments argumen
 
     private string[] ChooseInternalTopics(IEnumerable<string> topics)
     {
-        string[] found = [.. topics.Where(topic => StreamsTopics.HasInternalName(topic, _id))];
+        string[] found = [.. topics.Where(topic => ApplicationTopics.HasInternalName(topic, _id))];
         string[] wanted = arguments.Has("internal-topics") ? [.. arguments.Items("internal-topics")] : found;
         return wanted.Except(found).FirstOrDefault() is { } wrong
             ? throw new CommandFailedException($"'{wrong}' is not an internal topic of '{_id}', which has {JavaText.FormatList(found)}.")

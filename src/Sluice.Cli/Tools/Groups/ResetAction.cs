@@ -1,6 +1,7 @@
 using Sluice.Cli.Support.Java;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Inspection.Resetting;
 
 namespace Sluice.Cli.Tools.Groups;
 
@@ -109,7 +110,7 @@ internal sealed class ResetAction(GroupQueries queries, GroupArguments request, 
         {
             IReadOnlyList<AdminResult<TopicPartition>> results = await queries.RunAsync(
                 "offsetCommit(api=OFFSET_COMMIT)",
-                IsShare ? queries.Admin.AlterShareGroupOffsetsAsync(group, offsets) : queries.Admin.AlterGroupOffsetsAsync(group, offsets),
+                GroupOffsets.WriteAsync(queries.Admin, group, IsShare, offsets),
                 error => offsets.Select(offset => new AdminResult<TopicPartition>(offset.TopicPartition, error)));
             if (results.Where(static result => result.Error is not null).ToArray() is [var first, ..] failed)
             {

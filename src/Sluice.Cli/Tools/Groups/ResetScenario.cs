@@ -1,10 +1,12 @@
+using Sluice.Administration;
 using Sluice.Cli.Support.Java;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Inspection.Resetting;
 
 namespace Sluice.Cli.Tools.Groups;
 
-/// <summary>Finds the new offsets of a group, as <c>--to-earliest</c>, <c>--shift-by</c> or one of the other flags says.</summary>
+/// <summary>Turns a flag such as <c>--shift-by</c> into an <see cref="OffsetTarget"/>, and reports in the words of Kafka.</summary>
 /// <param name="queries">Asks the cluster.</param>
 /// <param name="request">Names the scenario.</param>
 /// <param name="output">Receives the warnings.</param>
@@ -29,14 +31,14 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
         string? name = Array.Find(GroupArguments.Scenarios, request.Has) ?? (IsOfApplication ? "to-earliest" : null);
         Dictionary<TopicPartition, long> offsets = await (name switch
         {
-            "to-earliest" => queries.FindOffsetsAsync(partitions, OffsetSpec.Earliest),
-            "to-latest" => queries.FindOffsetsAsync(partitions, OffsetSpec.Latest),
+            "to-earliest" => LocateAsync(partitions, OffsetTarget.Start),
+            "to-latest" => LocateAsync(partitions, OffsetTarget.End),
             "to-current" => KeepAsync(partitions, committed),
-            "to-offset" => LimitAsync(partitions.ToDictionary(static partition => partition, _ => _number)),
-            "shift-by" => LimitAsync(partitions.ToDictionary(static partition => partition, partition => Shift(partition, committed))),
+            "to-offset" => LimitAsync(partitions.ToDictionary(static partition => partition, _ => OffsetTarget.At(_number))),
+            "shift-by" => ShiftAsync(partitions, committed),
             "to-datetime" => FindSinceAsync(partitions, ResetTimes.ParseTime(request.FirstValue(name))),
             "by-duration" => FindSinceAsync(partitions, ResetTimes.Subtract(_now, request.Value(name)!)),
-            "from-file" => LimitAsync(ReadFile(group)),
+            "from-file" => LimitAsync(ReadFile(group).ToDictionary(static row => row.Key, static row => OffsetTarget.At(row.Value))),
             _ => throw new ToolUsageException("Option '[reset-offsets]' requires one of the following scenarios: "
                 + JavaText.FormatList(GroupArguments.Scenarios.Select(static scenario => $"[{scenario}]"))),
         });
@@ -59,30 +61,42 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
         }
     }
 
-    private long Shift(TopicPartition partition, IReadOnlyDictionary<TopicPartition, long> committed) =>
-        committed.TryGetValue(partition, out long offset)
-            ? long.CreateSaturating((Int128)offset + _number)
-            : throw new ToolUsageException($"Cannot shift offset for partition {partition} since there is no current committed offset");
+    private static Dictionary<TopicPartition, long> Locate(TopicPartition[] partitions, OffsetTarget target, LeaderOffsets leaders) =>
+        partitions.ToDictionary(static one => one, one => target.Locate(committed: null, leaders.Of(one))!.Value);
+
+    private async Task<Dictionary<TopicPartition, long>> LocateAsync(TopicPartition[] partitions, OffsetTarget target) =>
+        Locate(partitions, target, await ReadLeadersAsync(partitions, [target]));
+
+    private Task<LeaderOffsets> ReadLeadersAsync(IEnumerable<TopicPartition> partitions, IEnumerable<OffsetTarget> targets) =>
+        LeaderOffsets.ReadAsync(targets.SelectMany(static one => one.ListLookups()), at => queries.FindOffsetsAsync(partitions, at));
+
+    private Task<Dictionary<TopicPartition, long>> ShiftAsync(
+        TopicPartition[] partitions, IReadOnlyDictionary<TopicPartition, long> committed)
+    {
+        if (partitions.Except(committed.Keys).ToArray() is [var unread, ..])
+            throw new ToolUsageException($"Cannot shift offset for partition {unread} since there is no current committed offset");
+        return LimitAsync(partitions.ToDictionary(static partition => partition, _ => OffsetTarget.Shift(_number)), committed);
+    }
 
     private async Task<Dictionary<TopicPartition, long>> KeepAsync(
         TopicPartition[] partitions, IReadOnlyDictionary<TopicPartition, long> committed)
     {
-        Dictionary<TopicPartition, long> ends = await queries.FindOffsetsAsync(partitions.Except(committed.Keys), OffsetSpec.Latest);
+        Dictionary<TopicPartition, long> ends = await LocateAsync([.. partitions.Except(committed.Keys)], OffsetTarget.End);
         return partitions.Where(committed.ContainsKey).Select(one => KeyValuePair.Create(one, committed[one])).Concat(ends).ToDictionary();
     }
 
     private async Task<Dictionary<TopicPartition, long>> FindSinceAsync(TopicPartition[] partitions, DateTimeOffset time)
     {
-        Dictionary<TopicPartition, long> offsets = await queries.FindOffsetsAsync(partitions, OffsetSpec.At(time));
-        TopicPartition[] empty = partitions.Where(partition => offsets[partition] < 0).InHashOrder(JavaOrder.HashOf);
+        var target = OffsetTarget.Since(time);
+        LeaderOffsets leaders = await ReadLeadersAsync(partitions, [target]);
+        TopicPartition[] empty = partitions.Where(one => leaders.Of(one)(OffsetSpec.At(time)) < 0).InHashOrder(JavaOrder.HashOf);
         foreach (TopicPartition one in empty)
         {
             string what = $"Partition {one.Partition} from topic {one.Topic} is empty";
             string notice = IsOfApplication ? $"{what}, without a committed record" : $"\nWarn: {what}";
             output.Out.Write($"{notice}. Falling back to latest known offset.\n");
         }
-        foreach ((TopicPartition partition, long end) in await queries.FindOffsetsAsync(empty, OffsetSpec.Latest)) offsets[partition] = end;
-        return offsets;
+        return Locate(partitions, target, leaders);
     }
 
     private Dictionary<TopicPartition, long> ReadFile(string group)
@@ -103,16 +117,18 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
     }
 
     /// <summary>Replaces each offset that its partition doesn't have by the nearest one that it has.</summary>
-    private async Task<Dictionary<TopicPartition, long>> LimitAsync(Dictionary<TopicPartition, long> wanted)
+    private async Task<Dictionary<TopicPartition, long>> LimitAsync(
+        Dictionary<TopicPartition, OffsetTarget> wanted, IReadOnlyDictionary<TopicPartition, long>? committed = null)
     {
-        Dictionary<TopicPartition, long> starts = await queries.FindOffsetsAsync(wanted.Keys, OffsetSpec.Earliest);
-        Dictionary<TopicPartition, long> ends = await queries.FindOffsetsAsync(wanted.Keys, OffsetSpec.Latest);
-        var limited = wanted.ToDictionary(static one => one.Key, one => Math.Min(Math.Max(one.Value, starts[one.Key]), ends[one.Key]));
+        LeaderOffsets leaders = await ReadLeadersAsync(wanted.Keys, wanted.Values);
+        var limited = wanted.Keys.ToDictionary(static one => one, one => wanted[one].Locate(committed?[one], leaders.Of(one))!.Value);
         int capacity = _file is null ? wanted.Count : JavaOrder.DefaultCapacity;
         foreach (TopicPartition partition in wanted.Keys.InHashOrder(JavaOrder.HashOf, capacity))
         {
-            (long offset, long nearest) = (wanted[partition], limited[partition]);
-            string? place = offset >= ends[partition] ? "higher than latest" : offset <= starts[partition] ? "lower than earliest" : null;
+            long offset = wanted[partition].Aim(committed?[partition], leaders.Of(partition))!.Value;
+            long nearest = limited[partition];
+            string? place = offset >= leaders.GetEnd(partition) ? "higher than latest"
+                : offset <= leaders.GetStart(partition) ? "lower than earliest" : null;
             if (IsOfApplication && place is not null)
                 output.Out.WriteLine($"New offset ({offset}) is {place} offset. Value will be set to {nearest}");
             else if (nearest != offset)
