@@ -17,6 +17,8 @@ internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBud
 
     public RecordSearch Search => filter.Search;
 
+    public IReadOnlyList<string> ColumnNames => filter.Columns.Chosen?.Names ?? [];
+
     /// <summary>Adds the matches in the range, from one of its ends. Returns the part of the range that is left.</summary>
     public async ValueTask<OffsetRange> SearchAsync(
         ReadOnlyMemory<byte> batch, OffsetRange range, int wanted, Queue<Message> found, bool forwards)
@@ -125,7 +127,12 @@ internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBud
     private bool MatchesUndecoded(in RecordReader record) =>
         filter.IsInTime(record.Timestamp) && Search.MatchesHeader(new HeaderCursor(record.Headers));
 
-    private Message Copy(int partition, in RecordReader record) => excerpt.Copy(Decode(partition, in record), record.HeaderCount);
+    private Message Copy(int partition, in RecordReader record)
+    {
+        DecodedRecord decoded = Decode(partition, in record);
+        Message message = excerpt.Copy(decoded, record.HeaderCount);
+        return filter.Columns.ReadCells(decoded) is { } cells ? message with { Cells = cells } : message;
+    }
 
     private DecodedRecord Decode(int partition, scoped in RecordReader record)
     {

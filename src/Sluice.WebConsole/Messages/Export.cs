@@ -25,7 +25,8 @@ internal sealed class Export(Call call, Turns turns)
     /// <summary>Calls <paramref name="report"/> after each part.</summary>
     public async Task RunAsync(HttpResponse response, Action<ExportProgress> report)
     {
-        using var file = new ExportFile(call.Query("format") ?? "jsonl", new EarlierVersions(call.Registry, call.Path("topic")));
+        var versions = new EarlierVersions(call.Registry, call.Path("topic"));
+        using var file = new ExportFile(call.Query("format") ?? "jsonl", versions, _filter.Columns.Chosen);
         await WritePartAsync(file); // What is wrong from the start still gets its status.
         response.ContentType = file.ContentType;
         response.Headers.ContentDisposition = $"attachment; filename=\"{call.Path("topic")}.{file.Extension}\"";
@@ -109,7 +110,10 @@ internal sealed class Export(Call call, Turns turns)
     {
         RecordSearch search = _filter.Search;
         List<string> notes = [.. _notes, .. search.DecodingNotes, .. search.MissingFieldNotes];
-        if (file.ValueProblem is { } problem) notes.Add($"Some values are in the file as bytes. {problem}");
+        FieldColumns? columns = _filter.Columns.Chosen;
+        notes.AddRange(from name in columns?.MissingNames ?? [] select $"No message has had the field {name}, so its column is empty.");
+        string undecoded = columns is null ? "Some values are in the file as bytes." : "Some values have no fields in the file.";
+        if (file.ValueProblem is { } problem) notes.Add($"{undecoded} {problem}");
         if (file.HasKeptNumber) notes.Add("Some keys or values are in the file as bytes, because they may be 64-bit numbers.");
         if (_deleted > 0) notes.Add($"Some messages were deleted from the topic before they were read (up to {_deleted}).");
         long remaining = _rest!.Sum(static range => range.Count);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Sluice.Inspection.Records;
 using Sluice.Inspection.Records.Files;
+using Sluice.Inspection.Records.Search;
 
 namespace Sluice.WebConsole.Messages;
 
@@ -17,7 +18,8 @@ internal sealed class ExportFile : IDisposable
 
     /// <param name="extension">Names the format.</param>
     /// <param name="versions">Finds what the file has beside each schema.</param>
-    public ExportFile(string extension, EarlierVersions versions)
+    /// <param name="columns">The only fields to write, or null for whole records.</param>
+    public ExportFile(string extension, EarlierVersions versions, FieldColumns? columns)
     {
         (RecordFileFormat format, ContentType) = extension switch
         {
@@ -27,7 +29,10 @@ internal sealed class ExportFile : IDisposable
             _ => throw new ProblemException(400, "The argument format must be jsonl, json or csv."),
         };
         (Extension, Versions) = (extension, versions);
-        _writer = RecordFileWriter.Create(format, _part, (_, part, _) => versions.Take(part));
+        if (columns is not null && format != RecordFileFormat.Csv) throw new ProblemException(400, "Only the format csv has columns.");
+        _writer = columns is not null
+            ? RecordFileWriter.CreateForColumns(_part, columns)
+            : RecordFileWriter.Create(format, _part, (_, part, _) => versions.Take(part));
     }
 
     public string Extension { get; }

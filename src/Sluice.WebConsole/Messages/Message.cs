@@ -21,6 +21,9 @@ internal sealed record Message(int Partition, long Offset, long Time)
 
     public FieldSchema? ValueSchema { get; init; }
 
+    /// <summary>The start of each field that was chosen as a column.</summary>
+    public IReadOnlyList<string?>? Cells { get; init; }
+
     /// <summary>If it is not null, this stands for a whole batch, and says why that can't be shown.</summary>
     public string? Problem { get; init; }
 }

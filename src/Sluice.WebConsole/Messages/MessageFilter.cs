@@ -18,6 +18,8 @@ internal sealed class MessageFilter(Call call)
         Key = ReadTerm(call, "key"), Header = ReadTerm(call, "header"), Text = ReadTerm(call, "text"), Fields = ReadTerm(call, "fields"),
     });
 
+    public MessageColumns Columns { get; } = new(call);
+
     /// <summary>True if most records may be read only to be passed over.</summary>
     public bool IsSearch => Search.NeedsContent || ReadTerm(call, "header") is not null || call.Query("late") == "true";
 

@@ -27,4 +27,7 @@ internal sealed record MessagePage(
     /// misspelt only if all pages miss it.
     /// </summary>
     public IReadOnlyDictionary<string, string>? MissingFields { get; init; }
+
+    /// <summary>The names of the cells of each message.</summary>
+    public IReadOnlyList<string> Columns { get; init; } = [];
 }

@@ -37,6 +37,14 @@ internal static class MessageQueries
         }
     }
 
+    /// <summary>Returns the fields of the messages on the first page, to choose columns from.</summary>
+    public static async Task<List<string>> ListFieldsAsync(Call call, TopicLogs logs)
+    {
+        List<string> fields = [];
+        await ListAsync(call, logs, new MessageFilter(call) { Columns = { Offered = fields } });
+        return fields;
+    }
+
     /// <summary>Returns the committed offsets of each partition, and those of them that can have matches.</summary>
     public static async Task<(OffsetRange[] All, OffsetRange[] Wanted)> FindRangesAsync(TopicLogs logs, MessageFilter filter)
     {

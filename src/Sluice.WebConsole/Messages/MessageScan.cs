@@ -77,6 +77,7 @@ internal sealed class MessageScan(TopicLogs logs, BatchSearch search)
         return new MessagePage(messages, cursor, scanned, remaining, deleted, search.Budget.Bytes)
         {
             Notes = [.. logs.Notes.Distinct()],
+            Columns = search.ColumnNames,
             LeftOut = [.. terms.DecodingNotes],
             MissingFields = terms.HasSearched ? terms.MissingFields.Zip(terms.MissingFieldNotes).ToDictionary() : null,
         };

@@ -24,6 +24,8 @@ internal static class MessagesApi
             Turns turns = filter.IsSearch && !string.IsNullOrEmpty(call.Query("cursor")) ? searchers : readers;
             return turns.RunAsync(call, call.Path("topic"), logs => MessageQueries.ListAsync(call, logs, filter));
         });
+        routes.Get("topics/{topic}/fields", json.ListString, call =>
+            readers.RunAsync(call, call.Path("topic"), logs => MessageQueries.ListFieldsAsync(call, logs)));
         routes.Get("topics/{topic}/message", json.Message, call =>
         {
             Excerpt part = Excerpt.Part((int)call.Number("skipBytes", 0, 0, int.MaxValue), PartBytes);

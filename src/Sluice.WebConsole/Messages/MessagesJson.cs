@@ -11,4 +11,5 @@ namespace Sluice.WebConsole.Messages;
 [JsonSerializable(typeof(ExportProgress))]
 [JsonSerializable(typeof(SchemaUpload))]
 [JsonSerializable(typeof(UploadedSchema))]
+[JsonSerializable(typeof(List<string>))]
 internal sealed partial class MessagesJson : JsonSerializerContext;

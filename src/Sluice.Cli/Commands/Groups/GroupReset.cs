@@ -100,6 +100,7 @@ internal sealed class GroupReset : FriendlyCommand
         if (run.Get(_topics) is not [_, ..]) return await choice.FindAsync(name);
         if (await choice.TryMatchAsync(name) is [_, ..] matches) return matches;
         if (await _scope.TryFindAsync(admin, name) is { } group) return [group];
+        if (NamePattern.IsPattern(name)) run.Warn($"\"{name}\" is the name of a new group here, and no pattern.");
         run.Warn($"There is no group \"{name}\" yet. A reset creates it.{await ExplainAbsenceAsync(admin, name)}");
         return [];
     }

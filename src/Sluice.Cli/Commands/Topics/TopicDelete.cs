@@ -12,7 +12,7 @@ internal sealed class TopicDelete : FriendlyCommand
 {
     private readonly Argument<string[]> _topics = new("TOPIC") { Description = TopicChoice.Help, Arity = ArgumentArity.OneOrMore };
 
-    private readonly Option<bool> _ifExists = new("--if-exists") { Description = "Succeeds also if a topic does not exist, or none matches." };
+    private readonly Option<bool> _ifExists = new("--if-exists") { Description = "Succeeds also if a name or pattern finds no topic." };
 
     public TopicDelete()
         : base("delete", "Deletes topics with all their records.", SharedFlags.Cluster | SharedFlags.DryRun | SharedFlags.Yes)

@@ -30,9 +30,13 @@ export function ResetDialog({ group, topics, onClose }: { group: GroupRow; topic
     const date = new Date(isUtc ? `${time}Z` : time);
     const scope = ids.length === 0 ? chosen : chosen.flatMap(topic => ids.map(id => `${topic}:${id}`));
     const position = to === "time" ? `@${date.toISOString()}` : to === "offset" ? number : to;
-    const flags = [...chosen.flatMap(topic => ["-t", topic]), ...ids.flatMap(id => ["-p", id])];
+    const value = to === "time" ? date.getTime() : number;
+    const found = await get<ResetPlan>("group/reset", { name: group.name, to, value, topics: scope.join() });
+    // The command would go back in a repartition topic that it names.
+    const named = chosen.filter(topic => !found.heldTopics.includes(topic));
+    const flags = [...named.flatMap(topic => ["-t", topic]), ...ids.flatMap(id => ["-p", id])];
     setPreview({
-      plan: await get("group/reset", { name: group.name, to, value: to === "time" ? date.getTime() : number, topics: scope.join() }),
+      plan: found,
       command: cli(commandOf(group), "reset", group.name, ...(to === "shift" ? ["--shift", number] : ["--to", position]), ...flags),
     });
   }

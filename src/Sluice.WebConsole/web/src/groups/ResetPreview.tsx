@@ -23,7 +23,7 @@ export const moveColumns = (isUndo = false): Column<Move>[] => [
 export const focus = (element: HTMLElement | null) => element?.focus();
 
 /** The plan is never loaded again: what it shows is what is sent. */
-export function ResetPreview({ group, plan: { moves, obstacle }, command, onBack, onDone }: Props) {
+export function ResetPreview({ group, plan: { moves, obstacle, warnings, heldTopics }, command, onBack, onDone }: Props) {
   const forgets = group.kind === "Share" && moves.length > 0 && "forget which of the later records are done";
   const effect = [summarize(moves), forgets].filter(Boolean).join(" and ");
   async function apply() {
@@ -44,6 +44,17 @@ export function ResetPreview({ group, plan: { moves, obstacle }, command, onBack
         {effect ? `The group will ${effect}. Nothing has changed yet.` : "The group is there already."}
       </p>
       {obstacle && <Notice tone="warn">{obstacle}</Notice>}
+      {warnings.map(warning => (
+        <Notice key={warning} tone="warn">
+          {warning}
+        </Notice>
+      ))}
+      {heldTopics.length > 0 && (
+        <Notice>
+          It does not go back in {heldTopics.join(", ")}, which its inputs fill again. To start over without the state, use{" "}
+          <code>sluice group reset --state</code>.
+        </Notice>
+      )}
       <Table caption="Preview" columns={moveColumns()} rows={moves} rowKey={move => `${move.topic}:${move.partition}`} pageSize={10} />
     </Form>
   );

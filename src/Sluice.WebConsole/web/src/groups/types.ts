@@ -69,6 +69,9 @@ export interface Move {
 
 export interface ResetPlan {
   moves: Move[];
+  warnings: string[];
+  /** The repartition topics in which the group stays where it is. */
+  heldTopics: string[];
   obstacle: string | null;
 }
 

@@ -11,17 +11,20 @@ const kinds = [
   { value: "csv", label: "CSV" },
 ];
 
+const ofColumns = { value: "columns", label: "CSV with only the chosen columns" };
+
 const pollMs = 400;
 
 /** The browser downloads the file straight from the console, so that the page holds none of it. */
-export function ExportDialog({ topic, query, onClose }: { topic: string; query: Query; onClose: () => void }) {
-  const [kind, setKind] = useState("jsonl");
+export function ExportDialog({ topic, query, columns, onClose }: { topic: string; query: Query; columns: string; onClose: () => void }) {
+  const [choice, setChoice] = useState("jsonl");
+  const [kind, fields] = choice === ofColumns.value ? ["csv", columns] : [choice, ""];
   const [id, setId] = useState<string>();
   const command = useCommand(topic);
 
   function start() {
     const id = crypto.getRandomValues(new Uint32Array(4)).join("-");
-    const address = apiPath(topicApi(topic, "export"), { ...query, format: kind, id });
+    const address = apiPath(topicApi(topic, "export"), { ...query, format: kind, columns: fields, id });
     Object.assign(document.createElement("a"), { href: address, download: `${topic}.${kind}` }).click();
     setId(id);
   }
@@ -34,7 +37,7 @@ export function ExportDialog({ topic, query, onClose }: { topic: string; query: 
         <Form
           submit="Download"
           changes={false}
-          cli={command.exportTo(`${topic}.${kind}`)}
+          cli={command.exportTo(`${topic}.${kind}`, fields)}
           onSubmit={start}
           actions={<Button onClick={onClose}>Cancel</Button>}
         >
@@ -42,7 +45,7 @@ export function ExportDialog({ topic, query, onClose }: { topic: string; query: 
             The file gets every message of the topic that the filter matches, not only those in the list. They are decoded as they are
             shown, partition by partition, the oldest first. <code>sluice topic import</code> takes the file.
           </p>
-          <Select label="File format" options={kinds} value={kind} onChange={setKind} />
+          <Select label="File format" options={columns ? [...kinds, ofColumns] : kinds} value={choice} onChange={setChoice} />
           {command.note && <p className="muted">{command.note}</p>}
         </Form>
       )}

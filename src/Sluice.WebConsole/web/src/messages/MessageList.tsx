@@ -14,12 +14,13 @@ interface Props {
   isInternal: boolean;
   filter: Filter;
   formats: Formats;
+  columns: string;
   order: Order;
   isLive: boolean;
 }
 
-export function MessageList({ topic, isInternal, filter, formats, order, isLive }: Props) {
-  const list = useMessages(topic, { ...filter, ...formats, order }, isLive);
+export function MessageList({ topic, isInternal, filter, formats, columns, order, isLive }: Props) {
+  const list = useMessages(topic, { ...filter, ...formats, columns, order }, isLive);
   const { runs, notes, totals, loading, live, error } = list;
   const [tail] = useParam("tail");
   const [isExporting, setIsExporting] = useState(false);
@@ -89,7 +90,9 @@ export function MessageList({ topic, isInternal, filter, formats, order, isLive 
       )}
       {draw()}
       {!first && <p className="muted">The tail keeps only the newest messages. Pause and refresh to go further back.</p>}
-      {isExporting && <ExportDialog topic={topic} query={{ ...filter, ...formats }} onClose={() => setIsExporting(false)} />}
+      {isExporting && (
+        <ExportDialog topic={topic} query={{ ...filter, ...formats }} columns={columns} onClose={() => setIsExporting(false)} />
+      )}
     </>
   );
 }

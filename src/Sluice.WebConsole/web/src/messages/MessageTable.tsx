@@ -21,24 +21,36 @@ interface Paging {
   loadMore: (run: Run) => void;
 }
 
-const columns = ["Time", "Partition", "Offset", "Key", "Value", "Size"];
+/** The value has one column, or one for each chosen field. These are the others. */
+const fixedColumns = 5;
+
+const heading = (title: string) => (
+  <th key={title} scope="col" data-column={title}>
+    {title}
+  </th>
+);
 
 /** Whoever looks closer at a row doesn't want it to move away. */
 const pauseTail = () => new URLSearchParams(location.search).get("tail") === "live" && setParams({ tail: "paused" });
 
 export function MessageTable({ topic, isInternal, runs, startsOpen, formats, ...paging }: { runs: Run[] } & Rows & Paging) {
+  const fields = runs[0].columns;
+  const valueColumns = Math.max(1, fields.length);
   return (
     <div className="table">
       <div className="table-scroll" role="group" aria-label="Messages" tabIndex={0}>
-        <table className="messages" data-internal={isInternal}>
+        <table className="messages" data-internal={isInternal} style={{ minWidth: `${Math.max(52, 37 + 6 * valueColumns)}rem` }}>
           <caption className="visually-hidden">Messages, the {paging.order} first</caption>
           <thead>
             <tr>
-              {columns.map(title => (
-                <th key={title} scope="col" data-column={title}>
-                  {title}
+              {["Time", "Partition", "Offset", "Key"].map(heading)}
+              {fields.length === 0 && heading("Value")}
+              {fields.map((name, index) => (
+                <th key={index} scope="col" className="chosen">
+                  {name.split(/(?<=\.)/).flatMap((part, at) => [part, <wbr key={at} />])}
                 </th>
               ))}
+              {heading("Size")}
             </tr>
           </thead>
           <tbody>
@@ -50,11 +62,12 @@ export function MessageTable({ topic, isInternal, runs, startsOpen, formats, ...
                     topic={topic}
                     isInternal={isInternal}
                     message={message}
+                    valueColumns={valueColumns}
                     startsOpen={startsOpen}
                     {...formats}
                   />
                 ))}
-                <Gap run={run} {...paging} />
+                <Gap run={run} valueColumns={valueColumns} {...paging} />
               </Fragment>
             ))}
           </tbody>
@@ -64,14 +77,16 @@ export function MessageTable({ topic, isInternal, runs, startsOpen, formats, ...
   );
 }
 
-type RowProps = { message: Message } & Omit<Rows, "formats"> & Formats;
+type RowProps = { message: Message; valueColumns: number } & Omit<Rows, "formats"> & Formats;
 
-const Row = memo(function Row({ topic, isInternal, message, startsOpen, keyAs, valueAs }: RowProps) {
+const Row = memo(function Row({ topic, isInternal, message, valueColumns, startsOpen, keyAs, valueAs }: RowProps) {
   const [isOpen, setIsOpen] = useState(startsOpen);
   preferences.use();
   const { time, partition, offset, problem } = message;
   const { key, value } = chooseFields(message);
   const Key: typeof Preview = key === message.key || message.keySchema ? Preview : DecodedKey;
+  // A tombstone, or a message without any of the fields, shows what it is instead.
+  const cells = value && message.cells?.some(cell => cell !== null) ? message.cells : null;
 
   function toggle(event: MouseEvent) {
     if (getSelection()?.type === "Range" && !(event.target as Element).closest("button")) return;
@@ -96,20 +111,28 @@ const Row = memo(function Row({ topic, isInternal, message, startsOpen, keyAs, v
             <span className="muted">–</span>
           )}
         </td>
-        <td>
-          {problem ? (
-            <Badge tone="bad">Batch not shown</Badge>
-          ) : value ? (
-            <Preview field={value} as={valueAs} schema={message.valueSchema} />
-          ) : (
-            <Badge>Tombstone</Badge>
-          )}
-        </td>
+        {cells?.map((cell, index) => (
+          <td key={index} title={cell ?? undefined}>
+            {cell === null ? <span className="muted">–</span> : <code>{cell}</code>}
+          </td>
+        ))}
+        {!cells && (
+          <td colSpan={valueColumns}>
+            {value && message.cells && <small>not set in </small>}
+            {problem ? (
+              <Badge tone="bad">Batch not shown</Badge>
+            ) : value ? (
+              <Preview field={value} as={valueAs} schema={message.valueSchema} />
+            ) : (
+              <Badge>Tombstone</Badge>
+            )}
+          </td>
+        )}
         <td className="numeric muted">{format.bytes(message.value?.size)}</td>
       </tr>
       {isOpen && (
         <tr className="detail">
-          <td colSpan={columns.length}>
+          <td colSpan={fixedColumns + valueColumns}>
             {problem ?? <MessageDetail topic={topic} isInternal={isInternal} preview={message} formats={{ keyAs, valueAs }} />}
           </td>
         </tr>
@@ -119,7 +142,7 @@ const Row = memo(function Row({ topic, isInternal, message, startsOpen, keyAs, v
 });
 
 /** Says what is missing below a run. The button stays when all is loaded, so that it keeps the focus. */
-function Gap({ run, order, loading, loadMore }: { run: Run } & Paging) {
+function Gap({ run, valueColumns, order, loading, loadMore }: { run: Run; valueColumns: number } & Paging) {
   const [wasUsed, setWasUsed] = useState(false);
   const missing = run.remaining + run.passed;
   const isOfTail = run.id > 0;
@@ -133,7 +156,7 @@ function Gap({ run, order, loading, loadMore }: { run: Run } & Paging) {
 
   return (
     <tr className={isOfTail && missing + run.deleted > 0 ? "skipped" : "muted"}>
-      <td colSpan={columns.length}>
+      <td colSpan={fixedColumns + valueColumns}>
         <div className="toolbar">
           {(run.cursor || wasUsed) && (
             <Button aria-disabled={loading || !run.cursor} onClick={load}>

@@ -2,10 +2,12 @@ import { useState } from "react";
 import { href, setParams, useAddress, useParam, useShortcut } from "../lib";
 import { deletions } from "../topics/DeleteRecordsDialog";
 import { Button, Notice, Select } from "../ui";
+import { ColumnChoice } from "./ColumnChoice";
 import { Filters, readFilter } from "./Filters";
 import { FormatChoice } from "./FormatChoice";
 import { Histogram } from "./Histogram";
 import { MessageList } from "./MessageList";
+import { useColumns } from "./useColumns";
 import { useFormats } from "./useFormats";
 import "./messages.css";
 
@@ -24,6 +26,7 @@ export function MessagesTab({ topic, isInternal }: { topic: string; isInternal: 
   const deleted = deletions.use();
   const [loads, setLoads] = useState(0);
   const { formats, error } = useFormats(topic, loads);
+  const [columns] = useColumns(topic);
   const hasEnd = Boolean(filter.until || filter.toOffset);
   const isLive = tail === "live" && !hasEnd;
   const toggle = () => hasEnd || setTail(isLive ? "paused" : "live");
@@ -56,15 +59,17 @@ export function MessagesTab({ topic, isInternal }: { topic: string; isInternal: 
         <div className="message-tools">
           <FormatChoice topic={topic} part="key" />
           <FormatChoice topic={topic} part="value" />
+          <ColumnChoice topic={topic} query={{ ...filter, ...formats, order }} />
         </div>
         {error && <Notice tone="bad">{error.message}</Notice>}
         {formats && (
           <MessageList
-            key={href(topic, { ...filter, ...formats, order, loads, deleted })}
+            key={href(topic, { ...filter, ...formats, columns, order, loads, deleted })}
             topic={topic}
             isInternal={isInternal}
             filter={filter}
             formats={formats}
+            columns={columns}
             order={order}
             isLive={isLive}
           />

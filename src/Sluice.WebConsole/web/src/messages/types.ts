@@ -34,6 +34,8 @@ export interface Message extends Place {
   decodedValue: Field | null;
   keySchema: FieldSchema | null;
   valueSchema: FieldSchema | null;
+  /** The start of each field that was chosen as a column. */
+  cells: (string | null)[] | null;
   /** If it is set, this stands for a whole batch that can't be shown. */
   problem: string | null;
 }
@@ -41,6 +43,8 @@ export interface Message extends Place {
 /** The numbers count offsets, which markers and compacted records have too. */
 export interface MessagePage {
   messages: Message[];
+  /** The names of the messages' cells. */
+  columns: string[];
   cursor: string | null;
   position: string | null;
   scanned: number;

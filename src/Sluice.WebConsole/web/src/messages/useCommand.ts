@@ -17,7 +17,7 @@ export function useCommand(topic: string) {
   ];
   return {
     consume: cli("consume", topic, ...flags, "--read-committed", "--decode", "--json"),
-    exportTo: (file: string) => cli("topic", "export", topic, file, ...flags),
+    exportTo: (file: string, columns: string) => cli("topic", "export", topic, file, ...flags, ...flag("--fields", columns)),
     note: notes.filter(Boolean).join(" "),
   };
 }

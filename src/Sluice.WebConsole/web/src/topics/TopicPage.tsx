@@ -14,6 +14,7 @@ import { DeleteTopicDialog } from "./DeleteTopicDialog";
 import { DeletionNotice } from "./DeletionNotice";
 import { GroupsTab } from "./GroupsTab";
 import { PartitionsTab } from "./PartitionsTab";
+import { Retention } from "./Retention";
 import type { TopicDetails, TopicRow } from "./types";
 
 const tabs: { id: string; label: string; draw: (details: TopicDetails) => ReactNode }[] = [
@@ -91,6 +92,7 @@ function Figures({ topic }: { topic: TopicRow }) {
         value={format.bytes(topic.sizeBytes)}
         note={topic.tieredBytes ? `${format.bytes(topic.tieredBytes)} of it tiered` : null}
       />
+      <Retention key={topic.name} topic={topic.name} />
       <Stat label="Produced" value={format.rate(topic.recordsPerSecond)} />
       <Stat label="Partitions" value={format.count(topic.partitions)} />
       <Stat label="Replicas" value={topic.replicationFactor} />

@@ -13,6 +13,8 @@ export interface Column<T> {
   numeric?: boolean;
   /** Only screen readers get the title, as for a column of buttons. */
   hideTitle?: boolean;
+  /** Stands in the heading, such as a box that ticks all rows. */
+  control?: ReactNode;
   className?: string;
 }
 
@@ -92,6 +94,7 @@ function Heading<T>({ column, name, view }: { column: Column<T>; name?: string; 
       ) : (
         <span className={column.hideTitle ? "visually-hidden" : undefined}>{column.title}</span>
       )}
+      {column.control}
     </th>
   );
 }

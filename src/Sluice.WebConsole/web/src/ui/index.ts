@@ -1,6 +1,7 @@
 export * from "./Button";
 export * from "./Chart";
 export * from "./Command";
+export * from "./DeleteRowsDialog";
 export * from "./Dialog";
 export * from "./fields";
 export * from "./figures";
@@ -9,6 +10,7 @@ export * from "./Freshness";
 export * from "./Icon";
 export * from "./Link";
 export * from "./Page";
+export * from "./Selection";
 export * from "./Sparkline";
 export * from "./states";
 export * from "./Table";
