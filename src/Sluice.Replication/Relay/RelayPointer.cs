@@ -9,4 +9,11 @@ internal readonly record struct RelayPointer(RelayObjectName Object, int Positio
 {
     /// <summary>False for a range that only a faulty leader sends.</summary>
     public bool IsPlausible => Position >= 0 && Length > 0 && (long)Position + Length <= RelayLimits.MaxObjectBytes;
+
+    /// <summary>False unless all ranges are plausible, and together fit into a response or an object.</summary>
+    public static bool MayDownload(List<RelayPointer> pointers, int responseMaxBytes)
+    {
+        if (pointers.Count == 0 || !pointers.TrueForAll(static pointer => pointer.IsPlausible)) return false;
+        return pointers.Sum(static pointer => (long)pointer.Length) <= Math.Max(responseMaxBytes, RelayLimits.MaxObjectBytes);
+    }
 }

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Protocol.Messages;
+using Sluice.Replication.Following;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Settings;
 
@@ -20,14 +21,13 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>The epoch of the leader, as this node knows it.</summary>
     public int LeaderEpoch { get; set; } = leaderEpoch;
 
-    /// <summary>False if the replica does not follow this leader any more, or is gone.</summary>
-    public bool IsCurrent { get; set; } = true;
+    /// <summary>True if the replica does not follow this leader any more, or is gone. Its work may still be under way.</summary>
+    public bool HasLeft { get; set; }
 
-    /// <summary>
-    /// True while nothing may be fetched, because the log is changed or flushed, the leader's log start is requested, or
-    /// another fetcher still has the partition.
-    /// </summary>
-    public bool IsBusy { get; set; }
+    /// <summary>Only <see cref="ReplicaFetcher.Raise"/> sets it.</summary>
+    public FollowerState State { get; set; }
+
+    public bool IsBusy => FollowerRules.IsBusy(State);
 
     /// <summary>Nothing is fetched before this time, because the last fetch failed.</summary>
     public Instant RetryAt { get; set; }
@@ -58,13 +58,6 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
 
     /// <summary>The offset whose batch the leader was last asked to check.</summary>
     public long CheckedOffset { get; set; } = -1;
-
-    /// <summary>The fetcher has let go of a partition that is not current.</summary>
-    public void Release()
-    {
-        OnReleased?.Invoke(partition);
-        OnReleased = null;
-    }
 
     /// <summary>
     /// Records have arrived. If they came at once, more may be waiting, and only the round trips limit how fast they are copied. So the

@@ -3,6 +3,7 @@ using Sluice.Base;
 using Sluice.Base.Transports;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Replication.Following;
 using Sluice.Replication.Moves;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Quotas;
@@ -26,15 +27,54 @@ internal sealed class MoveLink(TimeProvider time, ReplicaFetcher successor)
 
     public MovePacer Pacer { get; } = new();
 
-    public ReplicaFetcher Successor => successor;
-
     /// <summary>TCP agrees on the scale of its window when it connects, so another receive buffer takes another connection.</summary>
-    public bool NeedsNewConnection => _bufferBytes != Pacer.ReceiveBufferBytes;
+    private bool NeedsNewConnection => _bufferBytes != Pacer.ReceiveBufferBytes;
 
     public ITransport PrepareConnection(ITransport usual)
     {
         _bufferBytes = Pacer.ReceiveBufferBytes;
         return _bufferBytes < 0 ? usual : usual.WithReceiveBuffer(_bufferBytes);
+    }
+
+    /// <summary>
+    /// Gives a replica that has caught up to the ordinary fetcher. Its next fetch brings it into the ISR, and then producers wait for it.
+    /// </summary>
+    public bool TryPassOn(ReplicaFetcher fetcher, FollowedPartition followed)
+    {
+        if (!followed.Partition.HasReachedLeader) return false;
+        Check.That(followed.State is FollowerState.Ready or FollowerState.Paused, "two fetchers never change one log");
+        fetcher.Stop(followed.Partition);
+        successor.Follow(followed.Partition, followed.LeaderEpoch);
+        return true;
+    }
+
+    /// <summary>Returns true if <see cref="AdjustConnection"/> must come first.</summary>
+    public bool MustPostponeFetch(ReplicaFetcher fetcher, PeerConnection connection)
+    {
+        if (!fetcher.IsEmpty) return Pacer.NeedsRoundTrip || NeedsNewConnection;
+        Pacer.OnIdle();
+        return connection.IsOpen;
+    }
+
+    /// <summary>Closes the connection, measures it, or replaces it for another window. Then the fetcher goes on.</summary>
+    public void AdjustConnection(ReplicaFetcher fetcher, PeerConnection connection, FollowerSession session)
+    {
+        if (fetcher.IsEmpty) SendLast(session.Close());
+        else if (Pacer.NeedsRoundTrip) MeasureRoundTrip(connection, OnMeasured);
+        else ReplaceSoon();
+
+        void SendLast(FetchRequest last) => connection.Send(new PeerRequest<FetchResponse>(ApiKey.Fetch, _ => last, _ => ReplaceSoon()));
+
+        void OnMeasured(bool hasResponded)
+        {
+            if (fetcher.Connection == connection) fetcher.OnMeasured(hasResponded);
+        }
+
+        // Not at once, because the connection may be delivering a response. The new one opens only for its first request.
+        void ReplaceSoon() => fetcher.Lane.Post(_ =>
+        {
+            if (fetcher.Connection == connection) fetcher.Connect(connection.Host, connection.Port);
+        });
     }
 
     /// <summary>Limits a fetch, and sends a request ahead of it whose response shows the round trip.</summary>
@@ -49,7 +89,7 @@ internal sealed class MoveLink(TimeProvider time, ReplicaFetcher successor)
     }
 
     /// <summary>Calls back with true if the leader has responded.</summary>
-    public void MeasureRoundTrip(PeerConnection connection, Action<bool> onDone)
+    private void MeasureRoundTrip(PeerConnection connection, Action<bool> onDone)
     {
         Instant sentAt = Clock.Now(time);
         connection.Send(new PeerRequest<ApiVersionsResponse>(

@@ -1,6 +1,7 @@
+using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
-using Sluice.Protocol.Records;
+using Sluice.Replication.Following;
 using Sluice.Replication.Relay;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas.Relay;
@@ -18,6 +19,9 @@ internal sealed class StoredRecords(FollowerServices services, int leaderId, Lan
     private bool _hasOffered;
 
     public bool AreAnyNoted => _noted.Count > 0;
+
+    /// <summary>True until each partition has been given its records. The next fetch waits for that.</summary>
+    public bool IsDownloading { get; private set; }
 
     /// <summary>A fetch begins. Returns true if it should offer to read the store.</summary>
     public bool Offer()
@@ -39,24 +43,25 @@ internal sealed class StoredRecords(FollowerServices services, int leaderId, Lan
         return true;
     }
 
-    /// <summary>Makes the noted partitions busy, and calls back for each with its records, or with null after a failure.</summary>
-    public void Download(Action<FollowedPartition, FetchedPartition, PeerResponse?> onDone, Action onAllDone)
+    /// <summary>Gets and appends the noted records. After a failure, the next fetch asks the leader itself for them.</summary>
+    public void Download(ReplicaFetcher fetcher)
     {
+        Check.That(!IsDownloading, "nothing is fetched during a download");
+        IsDownloading = true;
         List<RelayPointer> pointers = [];
         List<(FollowedPartition, FetchedPartition)> wanted = [];
         long bytes = 0;
         foreach ((FollowedPartition followed, FetchedPartition fetched) in _noted)
         {
             if (followed.IsBusy) continue; // a faulty leader has named it twice
-            followed.IsBusy = true;
+            fetcher.Raise(followed, FollowerEvent.MustDownload);
             long length = fetched.Stored!.Sum(static pointer => (long)pointer.Length);
             wanted.Add((followed, fetched with { RecordsStart = (int)bytes, RecordsLength = (int)length }));
             pointers.AddRange(fetched.Stored!);
             bytes += length;
         }
         _noted.Clear();
-        bool fits = bytes > 0 && bytes <= Math.Max(services.Settings.Replication.ResponseMaxBytes, RelayLimits.MaxObjectBytes);
-        if (fits && pointers.TrueForAll(static pointer => pointer.IsPlausible))
+        if (RelayPointer.MayDownload(pointers, services.Settings.Replication.ResponseMaxBytes))
         {
             _download = new RelayDownload(services.Relay, lane, End);
             _download.Begin([.. pointers], buffers);
@@ -68,22 +73,23 @@ internal sealed class StoredRecords(FollowerServices services, int leaderId, Lan
         void End(NativeBuffer? records)
         {
             _download = null;
-            PeerResponse? response = records is null ? null : new PeerResponse(records.Whole, records, BodyStart: 0, Version: 0);
             foreach ((FollowedPartition followed, FetchedPartition fetched) in wanted)
-                onDone(followed, records is null ? fetched : SkipKnown(fetched, records.Span, followed.RequestedOffset), response);
-            onAllDone();
+            {
+                FollowerAction action = fetcher.Raise(followed, records is null ? FollowerEvent.DownloadFailed : FollowerEvent.Done);
+                if (action == FollowerAction.AppendDownload) Append(fetcher.Work, followed, fetched, records!);
+            }
+            IsDownloading = false;
+            fetcher.Fetch();
         }
     }
 
     /// <inheritdoc cref="RelayDownload.Cancel"/>
     public void Cancel() => _download?.Cancel();
 
-    /// <summary>The first piece can begin with batches that have come in an earlier response.</summary>
-    private static FetchedPartition SkipKnown(in FetchedPartition fetched, ReadOnlySpan<byte> records, long offset)
+    private static void Append(FollowerWork work, FollowedPartition followed, in FetchedPartition fetched, NativeBuffer records)
     {
-        (int start, int end) = (fetched.RecordsStart, fetched.RecordsStart + fetched.RecordsLength);
-        while (RecordBatchView.TryRead(records[start..end], out RecordBatchView batch) && batch.Header.LastOffset < offset)
-            start += batch.Bytes.Length;
-        return fetched with { RecordsStart = start, RecordsLength = end - start };
+        int known = RelayBatches.MeasureKnown(records.Span.Slice(fetched.RecordsStart, fetched.RecordsLength), followed.RequestedOffset);
+        FetchedPartition rest = fetched with { RecordsStart = fetched.RecordsStart + known, RecordsLength = fetched.RecordsLength - known };
+        work.Append(followed, rest, new PeerResponse(records.Whole, records, BodyStart: 0, Version: 0));
     }
 }

@@ -1,6 +1,5 @@
 using Sluice.Base;
 using Sluice.Base.Buffers;
-using Sluice.Protocol.Records;
 using Sluice.Replication.Relay;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Logs;
@@ -53,26 +52,14 @@ internal sealed class NewRecords(Partition partition, RelayTrack track, int lead
         return null;
     }
 
-    /// <summary>
-    /// Returns the length and the end of the batches that are as this leader has appended them. Whatever is corrupt or compacted is left
-    /// to ordinary fetches, which have the rules for it.
-    /// </summary>
-    public (int Length, long EndOffset) MeasureIntact(ReadOnlySpan<byte> records)
-    {
-        (int length, long next) = (0, track.EndOffset);
-        while (RecordBatchView.TryRead(records[length..], out RecordBatchView batch) && batch.ChecksumIsValid)
-        {
-            RecordBatchHeader header = batch.Header;
-            if (header.BaseOffset != next || header.PartitionLeaderEpoch != leaderEpoch) break;
-            if (header.NextOffset <= next || header.NextOffset > endOffset) break;
-            (length, next) = (length + batch.Bytes.Length, header.NextOffset);
-        }
-        return (length, next);
-    }
+    /// <inheritdoc cref="RelayBatches.MeasureIntact"/>
+    public (int Length, long EndOffset) MeasureIntact(ReadOnlySpan<byte> records) =>
+        RelayBatches.MeasureIntact(records, track.EndOffset, endOffset, leaderEpoch);
 
     /// <summary>Returns false if the leadership has ended.</summary>
     public bool TryAddPiece(long pieceEnd, RelayOutcome outcome, RelayPointer pointer)
     {
+        Check.That(pieceEnd <= endOffset, "a piece has only records that the log had when the round began");
         var piece = (Track: track, End: pieceEnd, Outcome: outcome, Pointer: pointer);
         return ErrorCode.None == partition.UseLogAsLeader(
             leaderEpoch, ref piece, static (_, _, ref piece) => piece.Track.Add(piece.End, piece.Outcome, piece.Pointer));

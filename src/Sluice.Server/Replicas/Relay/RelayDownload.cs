@@ -22,16 +22,16 @@ internal sealed class RelayDownload(StoreRelay relay, Lane lane, Action<NativeBu
 
     public void Begin(RelayPointer[] pointers, BufferPool buffers)
     {
-        var parts = new Part[pointers.Length];
+        var parts = new RelayScan.Part[pointers.Length];
         int length = 0;
         for (int i = 0; i < parts.Length; i++)
         {
-            parts[i] = new Part(pointers[i], Start: length);
+            parts[i] = new RelayScan.Part(pointers[i], Start: length);
             length += pointers[i].Length;
         }
         _buffer = buffers.RentExact(length);
         lane.Arm(this, lane.Now.PlusMs(relay.Limits.TimeoutMs));
-        foreach (IGrouping<RelayObjectName, Part> group in parts.GroupBy(static part => part.Pointer.Object))
+        foreach (IGrouping<RelayObjectName, RelayScan.Part> group in parts.GroupBy(static part => part.Pointer.Object))
         {
             _missingObjects++;
             relay.Store!.Readers.Run(() =>
@@ -48,29 +48,13 @@ internal sealed class RelayDownload(StoreRelay relay, Lane lane, Action<NativeBu
 
     public override void Fire(Lane lane) => OnRead(RelayHealth.DescribeTimeout(relay.Limits));
 
-    /// <summary>Runs on a reader lane. The bytes between the parts are for other followers.</summary>
-    private string? Read(RelayObjectName name, Part[] parts)
+    /// <summary>Runs on a reader lane.</summary>
+    private string? Read(RelayObjectName name, RelayScan.Part[] parts)
     {
         int position = parts[0].Pointer.Position;
-        int next = 0;
-        uint checksum = 0;
-        int verified = 0;
-        string? failure = relay.Store!.Scan(name, position, parts[^1].End - position, bytes =>
-        {
-            int end = position + bytes.Length;
-            while (next < parts.Length && parts[next] is var part && part.Pointer.Position < end)
-            {
-                int from = Math.Max(position, part.Pointer.Position);
-                ReadOnlySpan<byte> wanted = bytes.Slice(from - position, Math.Max(0, Math.Min(end, part.End) - from));
-                Copy(wanted, part.Start + (from - part.Pointer.Position));
-                checksum = Crc32C.Append(checksum, wanted);
-                if (part.End > end) break;
-                if (checksum == part.Pointer.Checksum) verified++;
-                (checksum, next) = (0, next + 1);
-            }
-            position = end;
-        });
-        return failure ?? (verified == parts.Length ? null : DescribeCorruption(name));
+        var scan = new RelayScan(parts, Copy);
+        string? failure = relay.Store!.Scan(name, position, parts[^1].End - position, scan.Take);
+        return failure ?? (scan.IsIntact ? null : DescribeCorruption(name));
     }
 
     private void Copy(ReadOnlySpan<byte> bytes, int start)
@@ -91,15 +75,10 @@ internal sealed class RelayDownload(StoreRelay relay, Lane lane, Action<NativeBu
     private void End(bool isComplete)
     {
         if (_buffer is not { } buffer) return;
+        Check.That(!isComplete || _missingObjects == 0, "only verified bytes are appended");
         lock (_gate) _buffer = null;
         lane.Disarm(this);
         onEnded(isComplete ? buffer : null);
         buffer.Release();
-    }
-
-    /// <summary>A range of an object, and where it belongs in the buffer.</summary>
-    private sealed record Part(RelayPointer Pointer, int Start)
-    {
-        public int End => Pointer.Position + Pointer.Length;
     }
 }

@@ -66,6 +66,7 @@ internal sealed class RelayUploader(RelayStore store, RelayHealth health, RelayL
         (int length, long endOffset) = records.MeasureIntact(bytes);
         var pointer = new RelayPointer(upload.Name, upload.Length, length, Crc32C.Compute(bytes[..length]));
         if (length == 0 || !records.TryAddPiece(endOffset, upload.Outcome, pointer)) return false;
+        Check.That(pointer.IsPlausible, "followers accept the range");
         upload.Length += length;
         _leftBytes -= length;
         return true;

@@ -19,6 +19,7 @@ public sealed class RelayRuleTests
     [InlineData(39, 4_001, nameof(RelayRoute.Behind), NoLimit)]
     [InlineData(40, 2_000, nameof(RelayRoute.Wait), 50)]
     [InlineData(40, 2_001, nameof(RelayRoute.Failed), 50)]
+    [InlineData(59, 0, nameof(RelayRoute.Store), 60)]
     [InlineData(60, 4_250, nameof(RelayRoute.Wait), NoLimit)]
     [InlineData(60, 4_251, nameof(RelayRoute.Busy), NoLimit)]
     public void The_route_follows_from_the_piece_with_the_offset_and_from_its_age(long offset, int nowMs, string route, long upperOffset) =>
@@ -27,6 +28,8 @@ public sealed class RelayRuleTests
     [Theory]
     [InlineData(25, 1_000, false, 200)] // the upload after a pending one would leave a gap
     [InlineData(30, 1_000, false, 100)]
+    [InlineData(50, 1_000, false, 100)]
+    [InlineData(20, 200, false, 200)]
     [InlineData(20, 199, false, 100)]
     [InlineData(20, 99, false, 0)]
     [InlineData(20, 0, true, 100)]
@@ -90,6 +93,9 @@ public sealed class RelayRuleTests
     [InlineData("700000_1_-5.batches", true)]
     [InlineData("0_1_0.segment", false)]
     [InlineData("0_1.batches", false)]
+    [InlineData("x_1_0.batches", false)]
+    [InlineData("0_x_0.batches", false)]
+    [InlineData("0_1_x.batches", false)]
     public void Only_names_that_brokers_write_count(string name, bool counts) =>
         Assert.Equal(counts, RelayObjectName.Parse(name) is not null);
 
@@ -109,6 +115,59 @@ public sealed class RelayRuleTests
         }
 
         Assert.Equal(At(caughtUpMs), follower.LastCaughtUp);
+    }
+
+    [Theory]
+    [InlineData(30_000, 250, 2_000)]
+    [InlineData(10_000, 250, 1_000)]
+    [InlineData(1_000, 100, 100)]
+    [InlineData(0, 10, 10)]
+    public void No_wait_takes_more_than_a_tenth_of_the_allowed_lag(long lagMaxMs, long intervalMs, long timeoutMs) =>
+        Assert.Equal(Limits with { IntervalMs = intervalMs, TimeoutMs = timeoutMs }, Limits.Within(lagMaxMs));
+
+    [Fact]
+    public void An_upload_that_was_given_up_stays_failed()
+    {
+        var outcome = new RelayOutcome(At(0), RelayRoute.Wait);
+        outcome.End(RelayRoute.Failed);
+        outcome.End(RelayRoute.Store);
+        Assert.Equal(RelayRoute.Failed, outcome.Route);
+    }
+
+    [Theory]
+    [InlineData(4_000, nameof(RelayRoute.Small))]
+    [InlineData(4_001, nameof(RelayRoute.Behind))]
+    public void A_round_counts_the_new_bytes_and_forgets_old_pieces(int nowMs, string route)
+    {
+        RelayTrack track = CreateTrack();
+        Assert.Equal((30, 70), (track.BeginRound(30, At(nowMs)), track.BeginRound(100, At(nowMs))));
+        Assert.Equal(route, $"{track.Choose(10, At(0)).Route}");
+    }
+
+    [Theory]
+    [InlineData(69, true)]
+    [InlineData(70, false)]
+    public void Records_that_have_gone_directly_do_not_count_as_unasked(long askedOffset, bool isAbandoned)
+    {
+        RelayTrack track = CreateTrack();
+        track.Choose(askedOffset, At(2_000));
+        track.Choose(10, At(2_000));
+        track.Add(70, new RelayOutcome(At(2_000), RelayRoute.Small), pointer: default);
+        track.BeginRound(appendedBytes: 0, At(7_000));
+        Assert.Equal((isAbandoned, true), (track.IsAbandoned(At(7_000)), track.IsAbandoned(At(9_251))));
+    }
+
+    [Fact]
+    public void A_piece_without_records_is_a_bug() =>
+        Assert.Throws<InvariantBrokenException>(() => CreateTrack().Add(60, new RelayOutcome(At(0), RelayRoute.Store), pointer: default));
+
+    [Fact]
+    public void A_failed_probe_doubles_the_pause_however_late_it_comes()
+    {
+        RelayBreaker breaker = new RelayBreaker().AfterFailure("upload", At(0)).AfterProbe("probe", At(60_000));
+        Assert.Equal(("probe", true), (breaker.Reason, breaker.IsFailing(At(600_000))));
+        Assert.Equal((false, true), (breaker.IsProbeDue(At(61_999)), breaker.IsProbeDue(At(62_000))));
+        Assert.False(new RelayBreaker().IsProbeDue(At(60_000)));
     }
 
     private static Instant At(int milliseconds) => default(Instant).PlusMs(milliseconds);

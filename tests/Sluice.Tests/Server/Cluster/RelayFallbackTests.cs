@@ -145,6 +145,28 @@ public sealed class RelayFallbackTests : RelayCluster
     }
 
     [Fact]
+    public void A_download_from_an_earlier_epoch_of_the_same_leader_is_fetched_again()
+    {
+        Start(settings: [("sluice.store.replication.timeout.ms", "60000"), ("replica.lag.time.max.ms", "600000")]);
+        Hang(2, "relay-reader");
+        Append();
+        RunFor(500);
+        var withoutThird = new AlterPartitionReassignmentsRequest
+        {
+            TimeoutMs = 30_000,
+            Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, Replicas = [1, 2] }] }],
+        };
+        Client.Call<AlterPartitionReassignmentsResponse>(ApiKey.AlterPartitionReassignments, 0, withoutThird);
+        RunFor(500);
+        Assert.Equal((1, 0), (Replica(1)!.Leader!.LeaderEpoch, DirectBytes));
+
+        Node(2).Process!.Held = null;
+        RunUntil(() => Replica(2)!.Log!.LogEndOffset == 1);
+
+        Assert.Equal(Batch.Length, DirectBytes);
+    }
+
+    [Fact]
     public void Uploads_that_hang_take_no_more_memory_than_their_account_has()
     {
         Options = new ClusterOptions { MemoryBytesOf = static _ => 32 << 20 };
