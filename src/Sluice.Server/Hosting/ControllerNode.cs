@@ -23,6 +23,18 @@ namespace Sluice.Server.Hosting;
 /// </summary>
 internal sealed class ControllerNode : INode, IMetadataPublisher
 {
+    public static readonly IReadOnlyList<StopStep<ControllerNode>> StopSteps =
+    [
+        new("stop health checks", "vitals", static (node, next) => node._vitals.Stop(next),
+            "They watch the lanes that end next."),
+        new("close the metadata log", "metadata, snapshot, audit", static (node, next) => node.Metadata.Stop(next),
+            "An active controller resigns here, so that another one takes over at once."),
+        new("close the controller's listeners", "controller-acceptor, controller", static (node, next) => node._network.Stop(next),
+            "The other voters needed the connections until one of them could take over."),
+        new("unlock the directories", "controller", static (node, next) => node.FinishStop(next),
+            "Another process may use them from here on. The lanes for metadata and logins end with it."),
+    ];
+
     private readonly NodeSeams _seams;
     private readonly BrokerSettings _settings;
     private readonly LogDirectories _directories;
@@ -103,14 +115,15 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     public void Stop(Action onStopped)
     {
         _isStopping = true;
-        _vitals.Stop(() => Metadata.Stop(() => _network.Stop(() =>
-        {
-            _seams.Scheduler.Stop(Metadata.Lane);
-            _security.Stop();
-            _directories.Dispose();
-            _seams.Log.NodeStopped(_settings.NodeId);
-            onStopped();
-        })));
+        new StopRunner<ControllerNode>(StopSteps, this, _seams, _settings.NodeId, onStopped).Start();
+    }
+
+    private void FinishStop(Action next)
+    {
+        _seams.Scheduler.Stop(Metadata.Lane);
+        _security.Stop();
+        _directories.Dispose();
+        next();
     }
 
     /// <inheritdoc/>

@@ -131,11 +131,7 @@ public sealed class Node : INode
     public void Stop(Action onStopped)
     {
         _follower.Stop();
-        new NodeStop(_seams, _settings, _directories, _parts, SetState).Start(() =>
-        {
-            _seams.Log.NodeStopped(_settings.NodeId);
-            onStopped();
-        });
+        new NodeStop(_seams, _settings, _directories, _parts, SetState).Start(onStopped);
     }
 
     private void Listen()

@@ -10,47 +10,104 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Hosting;
 
 /// <summary>
-/// Stops a node cleanly: serve until other brokers lead (<see cref="Handover"/>), accept no more connections and requests, finish the
-/// produce requests in progress, close the connections, wait for the controller's permission, close the logs, write the checkpoints and
-/// the marker of a clean stop, close the metadata log, and unlock the directories.
-/// <para>Each step runs on the lane that owns what it stops. If a disk fails, its directory gets no marker, and the next start recovers the
-/// logs there. The other steps still happen.</para>
+/// Stops a broker cleanly. A new lane must end in one of the <see cref="Steps"/>. If a disk fails, its directory gets no marker of a clean
+/// stop, and the next start recovers the logs there. The other steps still happen.
 /// </summary>
 internal sealed class NodeStop(
     NodeSeams seams, BrokerSettings settings, LogDirectories directories, NodeParts parts, Action<NodeState> setState)
 {
-    private Action? _onStopped;
+    public static readonly IReadOnlyList<StopStep<NodeStop>> Steps =
+    [
+        new("drain the object store", "metadata", static (stop, next) => stop.DrainRelay(next),
+            "Later steps give followers only moments, so downloads end first. The scrubber is stopped without a wait."),
+        new("hand over leaderships", "metadata", static (stop, next) => stop.HandOver(next),
+            "The broker serves until others lead its partitions, or its time is over."),
+        new("hold produce requests", "processor-N", static (stop, next) => stop.HoldProduces(next),
+            "Followers still fetch, so the last records are acknowledged."),
+        new("stop accepting", "acceptor", static (stop, next) => stop.StopAccepting(next),
+            "No new connection may miss the next step."),
+        new("stop reading", "processor-N", static (stop, next) => stop.OnLoops(static loop => loop.StopReading(), next),
+            "From here on, no request begins."),
+        new("finish requests", "pool-N, processor-N, append-DIR-N, flusher-DIR-N", static (stop, next) => stop.FinishRequests(next),
+            "Producers would otherwise send records again that are in the log."),
+        new("disconnect clients", "processor-N", static (stop, next) => stop.Disconnect(next),
+            "They would otherwise wait through the next step for requests that nobody reads."),
+        new("await the controller's consent", "metadata", static (stop, next) => stop._handover!.Leave(next),
+            "It comes when all other brokers know the new leaders."),
+        new("stop health checks", "vitals", static (stop, next) => stop.Parts.Vitals.Stop(next),
+            "They watch the lanes that end next."),
+        new("stop tiering, relay and repairs", "repair", static (stop, next) => stop.StopCopies(next),
+            "Repairs close their connections while the loops still run. Calls to a store are not waited for."),
+        new("close fetchers and peers", "replicas", static (stop, next) => stop.ClosePeers(next),
+            "The connections of followers and coordinators belong to the loops."),
+        new("stop the loops", "processor-N", static (stop, next) => stop.OnLoops(stop.StopLoop, next),
+            "After this, neither clients nor leaders add records."),
+        new("stop moves between directories", "mover", static (stop, next) => stop.Parts.Mover.StopWork(next),
+            "A move needs checkpoints and the replica lane."),
+        new("stop retention and checkpoints", "housekeeping", static (stop, next) => stop.Parts.Housekeeping.StopTasks(next),
+            "Retention changes logs, and the last checkpoints must describe the closed ones."),
+        new("stop compaction", "cleaner-N", static (stop, next) => stop.Parts.Cleaner.StopWork(next),
+            "It replaces segments of the logs that the next step takes."),
+        new("stop the replicas", "replicas, recovery-DIR-N", static (stop, next) => stop.StopReplicas(next),
+            "After this, no log is opened or deleted."),
+        new("finish writes", "append-DIR-N", static (stop, next) => stop.Parts.DirectoryLanes.Drain(next),
+            "A write may still ask for a flush."),
+        new("finish flushes", "flusher-DIR-N, journal-DIR", static (stop, next) => stop.FinishFlushes(next),
+            "A flush also writes files, which must be on the disk before the marker of a clean stop."),
+        new("stop idle lanes", "housekeeping", static (stop, next) => stop.StopIdleLanes(next),
+            "Nothing waits for the pool, the coordinators or the lanes of the disks any more."),
+        new("close the logs", "closer-N", static (stop, next) => stop.CloseLogs(next),
+            "Nobody else uses them now."),
+        new("write checkpoints and markers", "housekeeping", static (stop, next) => stop.MarkCleanStop(next),
+            "The marker spares the next start a recovery, so it comes after all that it vouches for."),
+        new("close the metadata log", "metadata, snapshot, audit", static (stop, next) => stop.Parts.Metadata.Stop(next),
+            "A node that is also a controller serves the quorum for as long as it can."),
+        new("close the controller's listeners", "controller-acceptor, controller", static (stop, next) => stop.StopControllers(next),
+            "The other voters needed the connections until one of them could take over."),
+        new("unlock the directories", "that of the step before", static (stop, next) => stop.Finish(next),
+            "Another process may use them from here on. The lanes for metadata and logins end with it."),
+    ];
+
     private Handover? _handover;
+    private IReadOnlyList<PartitionLog>? _logs; // null if the start had not opened all, so that the last run's checkpoints still hold
     private long _diskWaitLeftMs = settings.Cluster.StopTimeoutMs / 2; // for all calls of FinishRequests together
+
+    private NodeParts Parts => parts;
 
     /// <summary>Starts the first step. <paramref name="onStopped"/> is called on a lane after the last one.</summary>
     public void Start(Action onStopped)
     {
-        _onStopped = onStopped;
         seams.Log.NodeStopping(settings.NodeId);
+        new StopRunner<NodeStop>(Steps, this, seams, settings.NodeId, onStopped).Start();
+    }
+
+    private void DrainRelay(Action next)
+    {
         parts.Scrubber.Stop(seams.Scheduler);
         setState(NodeState.PendingControlledShutdown);
-        _handover = new Handover(
-            settings, parts, onDrained => ProduceDrain.Start(parts.Network.Loops, () => FinishRequests(onDrained)), seams.Log);
-        RelayDrain.Start(
-            parts.Partitions.Relay!, settings.Cluster.StopTimeoutMs / 10, parts.Metadata.Lane,
-            () => _handover.Start(() => ProduceDrain.Start(parts.Network.Loops, StopServing)));
+        RelayDrain.Start(parts.Partitions.Relay!, settings.Cluster.StopTimeoutMs / 10, parts.Metadata.Lane, next);
     }
 
-    private void StopServing()
+    private void HandOver(Action next)
     {
-        if (parts.Network.AcceptorLane is { } acceptor) acceptor.Post(_ => StopAccepting(acceptor));
-        else StopReading();
+        _handover = new Handover(settings, parts, onDrained => HoldProduces(() => FinishRequests(onDrained)), seams.Log);
+        _handover.Start(next);
     }
 
-    private void StopAccepting(Lane acceptor)
+    private void HoldProduces(Action next) => ProduceDrain.Start(parts.Network.Loops, next);
+
+    private void StopAccepting(Action next)
     {
-        parts.Network.Acceptor.Close();
-        seams.Scheduler.Stop(acceptor);
-        StopReading();
-    }
+        if (parts.Network.AcceptorLane is { } acceptor) acceptor.Post(Close);
+        else next();
 
-    private void StopReading() => OnLoops(static loop => loop.StopReading(), () => FinishRequests(Leave));
+        void Close(Lane lane)
+        {
+            parts.Network.Acceptor.Close();
+            seams.Scheduler.Stop(lane);
+            next();
+        }
+    }
 
     /// <summary>
     /// Lets the produce requests end whose records are in the log, or soon will be. Otherwise their clients would get an error and send the
@@ -99,62 +156,49 @@ internal sealed class NodeStop(
     private void OnLoops(Action<ProcessorLoop> action, Action onDone) =>
         parts.Network.Loops.RunOnLanes(static loop => loop.Lane, action, onDone);
 
-    /// <summary>
-    /// The controller lets the broker go only after the next heartbeat of each other one. Clients would wait that long for requests that
-    /// this node no longer reads, so they are disconnected first.
-    /// </summary>
-    private void Leave() => OnLoops(static loop => loop.CloseAll(CloseReason.Stopping), () => _handover!.Leave(StopVitals));
+    private void DrainFlushes(Action onDone) => LogFlusher.Drain(parts.LogFlushers, closesJournals: false, onDone);
 
-    private void StopVitals() => parts.Vitals.Stop(CloseConnections);
+    private void Disconnect(Action next) => OnLoops(static loop => loop.CloseAll(CloseReason.Stopping), next);
 
-    private void CloseConnections()
+    private void StopCopies(Action next)
     {
         setState(NodeState.ShuttingDown);
         parts.Tiering?.Stop();
         parts.Partitions.Relay!.Stop();
-        parts.Repairs.StopWork(() => parts.Replicas.Lane.Post(_ =>
-        {
-            parts.Fetchers.Close();
-            parts.Ends.Stop();
-            foreach (ProcessorLoop loop in parts.Network.Loops)
-            {
-                loop.Lane.Post(_ =>
-                {
-                    parts.Transactions.Of(loop).Close();
-                    parts.ShareStates.ClientOf(loop).Close();
-                });
-            }
-            CloseLoops();
-        }));
+        parts.Repairs.StopWork(next);
     }
 
-    private void CloseLoops() =>
-        OnLoops(
-            loop =>
-            {
-                loop.CloseAll(CloseReason.Stopping);
-                seams.Scheduler.Stop(loop.Lane);
-            },
-            StopTasks);
-
-    private void StopTasks() => parts.Mover.StopWork(() =>
-        parts.Housekeeping.StopTasks(() => parts.Cleaner.StopWork(() => parts.Replicas.Stop(StopWriting))));
-
-    /// <summary>
-    /// Runs on the replica lane. Before the logs are closed, the directory lanes finish what they still have to write, and then the current
-    /// flushes end: each also writes files of its partition, which must be on the disk before the marker of a clean stop.
-    /// </summary>
-    private void StopWriting(IReadOnlyList<PartitionLog>? logs)
+    private void ClosePeers(Action next) => parts.Replicas.Lane.Post(_ =>
     {
-        seams.Scheduler.Stop(parts.Replicas.Lane);
-        parts.DirectoryLanes.Drain(() =>
-            LogFlusher.Drain(parts.LogFlushers, closesJournals: true, () => parts.Housekeeping.Lane.Post(lane => CloseLogs(logs, lane))));
+        parts.Fetchers.Close();
+        parts.Ends.Stop();
+        foreach (ProcessorLoop loop in parts.Network.Loops)
+        {
+            loop.Lane.Post(_ =>
+            {
+                parts.Transactions.Of(loop).Close();
+                parts.ShareStates.ClientOf(loop).Close();
+            });
+        }
+        next();
+    });
+
+    private void StopLoop(ProcessorLoop loop)
+    {
+        loop.CloseAll(CloseReason.Stopping);
+        seams.Scheduler.Stop(loop.Lane);
     }
 
-    private void DrainFlushes(Action onDone) => LogFlusher.Drain(parts.LogFlushers, closesJournals: false, onDone);
+    private void StopReplicas(Action next) => parts.Replicas.Stop(logs =>
+    {
+        _logs = logs;
+        seams.Scheduler.Stop(parts.Replicas.Lane);
+        next();
+    });
 
-    /// <summary>Runs on the housekeeping lane, which may wait for the disk. Nobody else uses the logs any more.</summary>
-    private void CloseLogs(IReadOnlyList<PartitionLog>? logs, Lane lane)
+    private void FinishFlushes(Action next) => LogFlusher.Drain(parts.LogFlushers, closesJournals: true, next);
+
+    private void StopIdleLanes(Action next) => parts.Housekeeping.Lane.Post(_ =>
     {
         parts.Network.Pool.Stop(seams.Scheduler);
         parts.Network.ColdReads.Stop(seams.Scheduler);
@@ -167,33 +211,40 @@ internal sealed class NodeStop(
         parts.Mover.Stop(seams.Scheduler);
         seams.Scheduler.Stop(parts.Repairs.Lane);
         foreach (LogFlusher flusher in parts.LogFlushers) flusher.Stop(seams.Scheduler);
-        // If the start had not opened all logs yet, the checkpoints of the last run are still the right ones.
-        if (logs is null) StopMetadata(lane);
-        else new LogCloser(seams.Scheduler, logs, lane, closed => OnLogsClosed(closed, lane)).Start();
-    }
+        next();
+    });
 
-    private void OnLogsClosed(IReadOnlyList<PartitionLog> closed, Lane lane)
+    private void CloseLogs(Action next)
     {
-        parts.Housekeeping.WriteFinalCheckpoints(closed);
-        long brokerEpoch = parts.Lifecycle.IsReportingLoss ? -1 : parts.Lifecycle.BrokerEpoch;
-        foreach (LogDirectory directory in directories.Data)
+        if (_logs is null) next();
+        else new LogCloser(seams.Scheduler, _logs, parts.Housekeeping.Lane, OnClosed).Start();
+
+        void OnClosed(IReadOnlyList<PartitionLog> closed)
         {
-            if (!directory.IsOffline && !parts.Housekeeping.NeedsRecovery(directory)) WriteCleanMarker(directory, brokerEpoch);
+            _logs = closed;
+            next();
         }
-        StopMetadata(lane);
     }
 
-    private void StopMetadata(Lane housekeeping)
+    private void MarkCleanStop(Action next)
     {
-        seams.Scheduler.Stop(housekeeping);
-        parts.Metadata.Stop(StopControllers);
+        if (_logs is not null)
+        {
+            parts.Housekeeping.WriteFinalCheckpoints(_logs);
+            long brokerEpoch = parts.Lifecycle.IsReportingLoss ? -1 : parts.Lifecycle.BrokerEpoch;
+            foreach (LogDirectory directory in directories.Data)
+            {
+                if (!directory.IsOffline && !parts.Housekeeping.NeedsRecovery(directory)) WriteCleanMarker(directory, brokerEpoch);
+            }
+        }
+        seams.Scheduler.Stop(parts.Housekeeping.Lane);
+        next();
     }
 
-    /// <summary>Other members of the quorum needed the connections until now, so that one of them could take over.</summary>
-    private void StopControllers()
+    private void StopControllers(Action next)
     {
-        if (parts.Controllers is { } controllers) controllers.Stop(Finish);
-        else Finish();
+        if (parts.Controllers is { } controllers) controllers.Stop(next);
+        else next();
     }
 
     private static void WriteCleanMarker(LogDirectory directory, long brokerEpoch)
@@ -208,12 +259,12 @@ internal sealed class NodeStop(
         }
     }
 
-    private void Finish()
+    private void Finish(Action next)
     {
         seams.Scheduler.Stop(parts.Metadata.Lane);
         parts.Security.Stop();
         directories.Dispose();
         setState(NodeState.NotRunning);
-        _onStopped?.Invoke();
+        next();
     }
 }

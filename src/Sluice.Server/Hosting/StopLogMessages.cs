@@ -18,4 +18,8 @@ internal static partial class StopLogMessages
         "Node {NodeId} stops without the consent of a controller, because its time to wait is over. Partitions that it still leads get "
         + "other leaders when a controller notices that.")]
     public static partial void StopGoesOn(this ILogger log, int nodeId);
+
+    [LoggerMessage(464, LogLevel.Information,
+        "The stop of node {NodeId} has been at the step \"{Step}\" for {Seconds} s, and goes on waiting. Its threads: {Lanes}.")]
+    public static partial void StopStepIsSlow(this ILogger log, int nodeId, int seconds, string step, string lanes);
 }

@@ -18,6 +18,9 @@ public sealed class ReferenceTests
     public void The_page_of_errors_is_up_to_date() => Compare("errors", ErrorsPage.Write());
 
     [Fact]
+    public void The_page_of_the_stop_is_up_to_date() => Compare("stop", StopPage.Write());
+
+    [Fact]
     public void The_page_of_metrics_is_up_to_date()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Some metrics of the process exist only on Linux.");
