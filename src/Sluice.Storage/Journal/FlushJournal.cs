@@ -54,7 +54,8 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
     /// <summary>Makes the admitted tails durable. After a <see cref="DiskException"/>, the directory must go offline.</summary>
     public void Commit(ReadOnlySpan<LogTail> tails)
     {
-        JournalFile file = _current!;
+        Check.That(_current is not null);
+        JournalFile file = _current;
         try
         {
             Write(file, tails);

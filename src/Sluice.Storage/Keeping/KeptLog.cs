@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Base;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Logs;
 
@@ -26,9 +27,17 @@ internal sealed record KeptLog(LogDirectory Directory, TopicPartition Partition,
             : null;
     }
 
+    /// <summary>Returns the seal for an open log. It may be written once the log is flushed.</summary>
+    public static KeptLogFile CreateSeal(PartitionLog log, LogHistory history, int leaderEpoch)
+    {
+        var file = KeptLogFile.Of(log);
+        return file.Seal(history.IsIntact(file.EndOffset, isDamaged: log.Damage.Count > 0) ? leaderEpoch : -1);
+    }
+
     /// <summary>Opens the log where it is. Returns null if it has lost records since it was sealed.</summary>
     public PartitionLog? Open(TopicPartition name, LogSettings settings, bool isOnlyReplica, long nowMs)
     {
+        Check.That(File.IsSealed);
         if (!Directory.Disk.DirectoryExists(Path)) return null;
 
         // An empty log is closed without a flush, so its topic id may have to be written again.

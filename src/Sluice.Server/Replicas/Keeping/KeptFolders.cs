@@ -63,14 +63,12 @@ internal sealed class KeptFolders(
         KeptPartition? state = topic?.FindReplica(name.Partition, services.NodeId);
         LogSettings ofTopic = topic is null ? settings.Of(image.Topics.Find(opening.TopicId)!.Name) : settings.Of(topic);
         using var log = PartitionLog.OpenAt(entry.Path, directory, name, ofTopic, opening, nowMs);
-        var file = KeptLogFile.Of(log);
-
-        // After a power cut, nothing shows how many acknowledged records were not flushed.
         bool hasAllWrites = opening.CleanShutdown || opening.IsSameBoot || services.Partitions.FlushBeforeAck;
-        bool hasLoss = log.FirstLostOffset is not null || file.EndOffset < opening.HighWatermark || log.Damage.Count > 0;
-        bool isIntact = hasAllWrites && !hasLoss && state?.MayBeIn(services.NodeId, directory.Id) == true;
+        var history = new LogHistory(
+            opening.HighWatermark, HasLostRecords: log.FirstLostOffset is not null, IsNew: false, MayLackWrites: !hasAllWrites,
+            IsOldCopy: state?.MayBeIn(services.NodeId, directory.Id) != true);
+        KeptLogFile file = KeptLog.CreateSeal(log, history, state?.LeaderEpoch ?? -1);
         log.Close(clean: true);
-        file = file.Seal(isIntact ? state!.LeaderEpoch : -1);
         file.Write(directory.Disk, entry.Path);
         return file;
     }

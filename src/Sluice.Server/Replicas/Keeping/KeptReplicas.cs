@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
@@ -86,6 +87,7 @@ internal sealed class KeptReplicas
     /// <summary>Adds a sealed log. A directory that was offline for a while may have an older one of the same partition.</summary>
     public void Add(KeptLog log)
     {
+        Check.That(log.File.IsSealed);
         if (Take(log.TopicId, log.Partition.Partition) is { } other)
         {
             if (RankOf(other.File).CompareTo(RankOf(log.File)) > 0) (log, other) = (other, log);

@@ -30,10 +30,9 @@ internal sealed class LogKeeping(ReplicaServices services, Partition partition, 
     /// <summary>Writer: frees the name, and lets another lane flush the log. Returns false if the caller must delete the log.</summary>
     public bool TryKeep(PartitionLog log)
     {
-        var file = KeptLogFile.Of(log);
-        bool isBlank = _expected.IsLogNew && file.EndOffset == 0;
-        bool isIntact = !isBlank && file.EndOffset >= _expected.EndOffset && !partition.HasLostRecords && log.Damage.Count == 0;
-        var kept = new KeptLog(log.Directory, partition.Name, partition.TopicId, file.Seal(isIntact ? leaderEpoch : -1));
+        var history = new LogHistory(
+            _expected.EndOffset, partition.HasLostRecords, _expected.IsLogNew, MayLackWrites: false, IsOldCopy: false);
+        var kept = new KeptLog(log.Directory, partition.Name, partition.TopicId, KeptLog.CreateSeal(log, history, leaderEpoch));
         LogClosing? closing = null;
         Try(log, () =>
         {

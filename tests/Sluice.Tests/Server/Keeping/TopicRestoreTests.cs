@@ -3,7 +3,9 @@ using Sluice.Metadata.Images;
 using Sluice.Metadata.Keeping;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Keeping;
 using Xunit;
 
 namespace Sluice.Tests.Server.Keeping;
@@ -215,6 +217,63 @@ public sealed class TopicRestoreTests
         Assert.Equal(ErrorCode.None, deleter.TryRestore(_id, "own"));
     }
 
+    [Fact]
+    public void A_damaged_log_is_not_sealed_as_intact()
+    {
+        Start(("sluice.log.scrub.interval.ms", "10000"));
+        _node.Disk.SyncAll();
+        _node.Disk.FlipBit("/data/t-0/00000000000000000000.log", (2 * Batches.Of("a").Length) - 2, 1);
+        _node.RunFor(40_000);
+
+        _client.DeleteTopic("t");
+
+        Assert.Equal(PartitionRestore.Incomplete, Restore(_id, "t"));
+    }
+
+    /// <summary>The node has ended before the seal, with the folder under its old name or its new one.</summary>
+    [Theory]
+    [InlineData(false, 3, 3, true)]
+    [InlineData(true, 3, 3, true)]
+    [InlineData(true, 4, 3, false)]
+    [InlineData(true, 3, 4, false)]
+    [InlineData(false, 4, 3, false)]
+    public void A_start_seals_a_log_as_intact_only_if_it_has_all_that_it_had(bool isRenamed, long committed, long flushed, bool isIntact)
+    {
+        Start();
+        _client.DeleteTopic("t");
+        _node.RunFor(200);
+        _node.Kill();
+        string folder = DeletedFolders.Single();
+        KeptLogFile seal = KeptLogFile.Read(_node.Disk, folder)!;
+        (seal with { IsSealed = !isRenamed, HighWatermark = committed, RecoveryPoint = flushed }).Write(_node.Disk, folder);
+        if (!isRenamed) _node.Disk.Rename(folder, "/data/t-0");
+
+        Restart();
+
+        Assert.Equal(isIntact ? 0 : -1, KeptLogFile.Read(_node.Disk, folder)!.IntactInEpoch);
+        Assert.Equal(isIntact ? ErrorCode.None : PartitionRestore.Incomplete, Restore(_id, "t"));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)] // Then the file is written before the folder is renamed.
+    public void A_log_that_finds_no_room_for_its_seal_is_deleted_and_the_directory_goes_on(long logStart)
+    {
+        Start();
+        _client.DeleteRecords("t", 0, logStart);
+        _node.Disk.Faults = new FullDisk(DiskOperationKind.Write, KeptLogFile.Name);
+
+        _client.DeleteTopic("t");
+        _node.RunFor(200);
+        _node.Disk.Faults = null;
+
+        Assert.Equal(PartitionRestore.Incomplete, Restore(_id, "t"));
+        _node.RunFor(70_000);
+        Assert.Empty(DeletedFolders);
+        Create("x");
+        Assert.Equal("x", Read("t"));
+    }
+
     private void Start(params (string, string)[] settings)
     {
         (string, string)[] all =
@@ -264,4 +323,11 @@ public sealed class TopicRestoreTests
 
     private string Read(string topic) =>
         string.Concat(_client.ReadAll(topic, from: _client.FindOffset(topic, 0, -2)).Select(static record => record.Value));
+
+    /// <summary>Refuses an operation on the folder of a kept log.</summary>
+    private sealed class FullDisk(DiskOperationKind kind, string path) : IDiskFaults
+    {
+        public DiskFault Before(in DiskOperation operation) =>
+            operation.Kind == kind && operation.Path.Contains(path, StringComparison.Ordinal) ? new(DiskFailure.Full) : default;
+    }
 }
