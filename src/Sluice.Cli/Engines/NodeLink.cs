@@ -4,8 +4,8 @@ using Sluice.Protocol.Wire;
 
 namespace Sluice.Cli.Engines;
 
-/// <summary>Sends one node the requests for which the client has no calls.</summary>
-internal sealed record NodeLink(KafkaClient Client, string Host, int Port)
+/// <summary>Sends one node the requests for which the client has no calls. Tests derive from it to play the node.</summary>
+internal record NodeLink(KafkaClient Client, string Host, int Port)
 {
     public const int FetchBytes = 8 << 20;
 
@@ -36,7 +36,8 @@ internal sealed record NodeLink(KafkaClient Client, string Host, int Port)
     }
 
     /// <summary>Sends a request. Those that precede it have no response, and use the same connection.</summary>
-    public async Task<TResponse> SendAsync<TResponse>(ApiKey api, short version, IMessage request, IEnumerable<IMessage>? preceding = null)
+    public virtual async Task<TResponse> SendAsync<TResponse>(
+        ApiKey api, short version, IMessage request, IEnumerable<IMessage>? preceding = null)
         where TResponse : IMessage, new()
     {
         byte[] bytes = await Client.SendRequestsAsync(Host, Port, api, version, preceding?.Select(Encode) ?? [], Encode(request));

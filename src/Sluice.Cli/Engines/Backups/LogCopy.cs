@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Metadata;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Messages;
@@ -223,6 +224,7 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
     /// </summary>
     private void JoinSmallChunks()
     {
+        Check.That(_part is null);
         int full = _chunks.FindLastIndex(static chunk => chunk.Bytes >= ChunkBytes / MaxSmallChunks);
         if (_chunks.Count - full <= MaxSmallChunks) return;
         int first = _chunks.Count - 2;

@@ -8,9 +8,9 @@ namespace Sluice.Cli.Engines.Mirroring;
 
 /// <summary>
 /// The source or the target. Requests use the versions of Kafka 2.1, which 4.3 still accepts. This class retries none of them, so that a
-/// partition without a leader delays no other.
+/// partition without a leader delays no other. Tests derive from it to play the cluster.
 /// </summary>
-internal sealed class MirrorSide(KafkaClient client, string name)
+internal class MirrorSide(KafkaClient client, string name)
 {
     public const int PartitionBytes = 1 << 20;
     public const long Earliest = -2;
@@ -24,7 +24,7 @@ internal sealed class MirrorSide(KafkaClient client, string name)
 
     private const int GapWaitMs = 100;
 
-    public IAdminClient Admin => client.Admin;
+    public virtual IAdminClient Admin => client.Admin;
 
     /// <summary>The client for fetches that wait. They would delay all other requests on their connections.</summary>
     public KafkaClient? Fetcher { get; init; }
@@ -247,5 +247,5 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         }
     }
 
-    private NodeLink Link(BrokerDescription broker) => new(client, broker.Host, broker.Port);
+    protected virtual NodeLink Link(BrokerDescription broker) => new(client, broker.Host, broker.Port);
 }

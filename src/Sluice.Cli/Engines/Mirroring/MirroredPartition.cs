@@ -67,10 +67,14 @@ internal sealed class MirroredPartition(TopicPartition partition, MirroredTopic 
 
     public void MarkUnverified() => (_seenAt, FetchBytes) = (null, MirrorSide.PartitionBytes);
 
+    public void ConfirmEnd(long targetEnd)
+    {
+        if (targetEnd != State!.Map.Last.Target) MarkUnverified();
+    }
+
     public void OnWritten(PartitionWrite write)
     {
-        OffsetSync last = State!.Map.Last;
-        long target = write.TargetOffsets + last.Target;
+        long target = State!.Map.Last.Target + write.TargetOffsets;
         State = State with { Map = State.Map.Add(new OffsetSync(write.SourceEnd, target, IsParallel: true)) };
         CopiedRecords += write.Records;
     }

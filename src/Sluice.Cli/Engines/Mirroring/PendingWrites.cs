@@ -1,3 +1,5 @@
+using Sluice.Base;
+
 namespace Sluice.Cli.Engines.Mirroring;
 
 /// <summary>
@@ -32,6 +34,7 @@ internal sealed class PendingWrites(MirroredPartition log, List<PartitionWrite> 
         if (_taken > first) return writes[first.._taken];
 
         // The last write may only skip offsets of the source, and needs no request.
+        Check.That(_taken == writes.Count - 1);
         log.OnWritten(writes[_taken++]);
         return [];
     }

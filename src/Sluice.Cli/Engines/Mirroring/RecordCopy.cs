@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Sluice.Base;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Cli.Engines.Mirroring;
@@ -140,6 +141,7 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
     private static PendingWrites Pack(MirroredPartition log, FetchedBatches committed, int fetchedBytes)
     {
         CopyState state = log.State!;
+        Check.That(committed.End > state.Map.Last.Source);
         (log.State, log.ServedAt) = (state with { Mark = committed.Last ?? state.Mark }, Stopwatch.GetTimestamp());
         bool isCompacted = log.Topic.IsCompacted;
         if (state.KeepsGaps) return new(log, [BatchPacking.PackWithGaps(committed, state.Map.Last)], fetchedBytes, isCompacted);

@@ -16,14 +16,21 @@ internal sealed class TargetWriter(MirrorContext context)
             foreach (PendingWrites writes in ofLeader) writes.Log.MarkUnverified();
         }));
 
+    /// <summary>Both wait for all replicas in sync, because a write that is noted is never repeated.</summary>
+    private static short ChooseAcks(bool keepsGaps) => keepsGaps ? CopiedBatches.Acks : (short)-1;
+
+    /// <summary>Kafka responds to a duplicate with an append time. Its batch may have other records if the source was compacted.</summary>
+    private static bool IsAppendedAt(long offset, ProduceResponsePartitionResponse result, bool topicHasAppendTime) =>
+        result.BaseOffset == offset && (result.LogAppendTimeMs < 0 || topicHasAppendTime);
+
     private async Task WriteAsync(List<PendingWrites> pending, bool keepsGaps)
     {
         if (!keepsGaps) await CheckEndsAsync(pending);
-        short acks = keepsGaps ? CopiedBatches.Acks : (short)-1;
         while (TakeNext(pending) is { Count: > 0 } parts)
         {
             var results = await context.Target.ProduceAsync(
-                [.. parts.SelectMany(static part => part.Writes, static (part, write) => (part.Log.Partition, write.Bytes))], acks);
+                [.. parts.SelectMany(static part => part.Writes, static (part, write) => (part.Log.Partition, write.Bytes))],
+                ChooseAcks(keepsGaps));
             foreach ((MirroredPartition log, List<PartitionWrite> writes) in parts) OnResult(log, writes, results[log.Partition]);
         }
     }
@@ -32,10 +39,7 @@ internal sealed class TargetWriter(MirrorContext context)
     private async Task CheckEndsAsync(List<PendingWrites> pending)
     {
         var ends = await context.Target.ListOffsetsAsync(pending.Select(static writes => writes.Log.Partition), MirrorSide.Latest);
-        foreach (MirroredPartition log in pending.Select(static writes => writes.Log))
-        {
-            if (ends.GetValueOrDefault(log.Partition, -1) != log.State!.Map.Last.Target) log.MarkUnverified();
-        }
+        foreach (PendingWrites writes in pending) writes.Log.ConfirmEnd(ends.GetValueOrDefault(writes.Log.Partition, -1));
     }
 
     /// <summary>Returns the writes of the next round trip.</summary>
@@ -50,18 +54,13 @@ internal sealed class TargetWriter(MirrorContext context)
             long offset = state.Map.Last.Target;
             foreach (PartitionWrite write in next)
             {
-                SetProducer(write.Bytes, offset, state.SequenceBase);
+                (long id, int sequence) = _producer.Identify(offset, state.SequenceBase);
+                RecordBatchEdit.SetOffsetAndEpoch(write.Bytes, 0, -1);
+                RecordBatchEdit.SetProducer(write.Bytes, id, sequence);
                 offset += write.TargetOffsets;
             }
         }
         return parts;
-    }
-
-    private void SetProducer(byte[] batch, long offset, long sequenceBase)
-    {
-        (long id, int sequence) = _producer.Identify(offset, sequenceBase);
-        RecordBatchEdit.SetOffsetAndEpoch(batch, 0, -1);
-        RecordBatchEdit.SetProducer(batch, id, sequence);
     }
 
     /// <summary>The result is that of the last write. If it is replicated at the expected offset, so are those before it.</summary>
@@ -77,11 +76,8 @@ internal sealed class TargetWriter(MirrorContext context)
                 throw new ClusterChangedException($"{log.Partition} has changed on the target. Does another mirror or a producer run?");
             context.Target.ThrowIfFailed(result.ErrorCode, log.Partition);
 
-            // Kafka responds to a duplicate with an append time. The batch that it has kept may have other records, if the source was
-            // compacted since.
-            bool isDuplicate = result.LogAppendTimeMs >= 0 && !log.Topic.HasAppendTime;
-            if (result.BaseOffset != end || isDuplicate) log.MarkUnverified();
-            else writes.ForEach(log.OnWritten);
+            if (IsAppendedAt(end, result, log.Topic.HasAppendTime)) writes.ForEach(log.OnWritten);
+            else log.MarkUnverified();
         }
         catch (Exception e) when (log.TryHandle(e))
         {

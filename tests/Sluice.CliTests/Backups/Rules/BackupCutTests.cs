@@ -6,7 +6,7 @@ using Sluice.Protocol.Records;
 using Sluice.Protocol.Wire;
 using Xunit;
 
-namespace Sluice.OperationsTests.Backups;
+namespace Sluice.CliTests.Backups.Rules;
 
 /// <summary>Which batches and transactions belong to a backup.</summary>
 public sealed class BackupCutTests : IDisposable

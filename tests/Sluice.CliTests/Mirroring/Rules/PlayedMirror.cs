@@ -1,0 +1,66 @@
+using System.Globalization;
+using Sluice.Cli.Engines;
+using Sluice.Cli.Engines.Mirroring;
+
+namespace Sluice.CliTests.Mirroring.Rules;
+
+/// <summary>The partition t-0 between two played sides.</summary>
+internal sealed class PlayedMirror
+{
+    public PlayedMirror(string source = "", string target = "", bool appends = false, bool endsWhenCaughtUp = true)
+    {
+        (Source.Log, Target.Log) = (new(source), new(target));
+        var report = new MirrorReport(Stub.Of<IReporter>((_, arguments) =>
+        {
+            Said.Add((arguments[0] as Exception)?.Message ?? $"{arguments[0]}");
+            return 0;
+        }));
+        var options = new MirrorOptions(new(null, null), new(null, null)) { Appends = appends, EndsWhenCaughtUp = endsWhenCaughtUp };
+        Context = new MirrorContext(Source, Target, options, report, default);
+        Log = new MirroredPartition(new("t", 0), new("t", report) { MaxBatchBytes = 1000, IsConfigured = true }, report)
+        {
+            SourceStart = Source.Log.Start,
+            SourceEnd = Source.Log.End,
+            InitialSourceEnd = Source.Log.End,
+            TargetStart = Target.Log.Start,
+        };
+    }
+
+    public PlayedSide Source { get; } = new("source");
+
+    public PlayedSide Target { get; } = new("target");
+
+    public MirrorContext Context { get; }
+
+    public MirroredPartition Log { get; }
+
+    public List<string> Said { get; } = [];
+
+    public string Map => Show(Log.State!.Map);
+
+    /// <summary>Reads syncs such as <c>3:5</c>. With <c>=</c> one is parallel, and with <c>+</c> or <c>-</c> a side has more.</summary>
+    public static OffsetMap Parse(string map) => new(
+    [
+        .. from sync in map.Split(' ')
+        let offsets = Array.ConvertAll(sync.TrimStart('=', '+', '-').Split(':'), one => long.Parse(one, CultureInfo.InvariantCulture))
+        select new OffsetSync(offsets[0], offsets[1], sync[0] == '=') { TargetHasMore = sync[0] == '+', SourceHasMore = sync[0] == '-' },
+    ]);
+
+    public static string Show(OffsetMap map) => string.Join(' ', map.Syncs.Select(one =>
+        $"{(one.IsParallel ? "=" : "")}{(one.TargetHasMore ? "+" : "")}{(one.SourceHasMore ? "-" : "")}{one.Source}:{one.Target}"));
+
+    public async Task RefreshAsync()
+    {
+        await Task.WhenAll(Source.RefreshAsync(), Target.RefreshAsync());
+        await Task.WhenAll(Context.Notes.RefreshAsync(), Context.OppositeNotes.RefreshAsync());
+    }
+
+    /// <summary>Copies from a place that counts as verified.</summary>
+    public async Task CopyAsync(string map = "0:0", bool keepsGaps = false, CancellationTokenSource? stop = null)
+    {
+        await RefreshAsync();
+        Log.State = new CopyState(Parse(map), Source.FindId("t"), null) { KeepsGaps = keepsGaps };
+        Log.MarkVerified();
+        await new RecordCopy(Context, [Log], FetchSizes.MaxBytes).RunAsync(TimeSpan.MaxValue, stop?.Token ?? default);
+    }
+}

@@ -1,0 +1,92 @@
+using Sluice.Cli.Engines;
+using Sluice.Cli.Engines.Mirroring;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
+using Sluice.Protocol.Wire;
+using Xunit;
+
+namespace Sluice.CliTests.Mirroring.Rules;
+
+/// <summary>Answers the mirror's requests from lists, at once. It accepts every write, so that no check of a broker hides a bug.</summary>
+internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
+{
+    private int _requests;
+
+    public TextLog Log { get; set; } = new("");
+
+    public TextLog Notes { get; set; } = new("");
+
+    public Uuid TopicId { get; set; } = new(7, 7);
+
+    public int BatchesPerFetch { get; set; } = 2;
+
+    public List<short> Acks { get; } = [];
+
+    public List<FetchRequestPartition> Fetches { get; } = [];
+
+    public Action<ProduceResponsePartitionResponse>? OnProduced { get; set; }
+
+    public Action<FetchResponsePartition>? OnFetched { get; set; }
+
+    public override IAdminClient Admin => Stub.Of<IAdminClient>((call, _) => call switch
+    {
+        nameof(IAdminClient.DescribeAllTopicsAsync) => Stub.List(Describe("t"), Describe(MirrorNotes.Topic)),
+        nameof(IAdminClient.DescribeClusterAsync) => Task.FromResult(new ClusterDescription(id, 1, [new(1, "", 0, null, false)])),
+        _ => Stub.List(new AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>(
+            ConfigTarget.Topic("t"), new Dictionary<string, ConfigValue> { ["cleanup.policy"] = new("compact", default) })),
+    });
+
+    protected override NodeLink Link(BrokerDescription broker) => new PlayedLink(this);
+
+    private TopicDescription Describe(string topic) => new(topic, TopicId, false, [new(0, 1, [1], [1]) { LeaderEpoch = Log.Epoch }]);
+
+    private TextLog LogOf(string topic) => topic == MirrorNotes.Topic ? Notes : Log;
+
+    private IMessage Answer(IMessage request)
+    {
+        Assert.True(++_requests < 2000, "The mirror goes round in circles.");
+        switch (request)
+        {
+            case FetchRequest { Topics: [{ Partitions: [var asked] } topic] } fetch:
+                Assert.Equal(1, fetch.IsolationLevel);
+                Fetches.Add(asked);
+                FetchResponsePartition fetched = LogOf(topic.Topic).Fetch(asked.FetchOffset, BatchesPerFetch);
+                OnFetched?.Invoke(fetched);
+                return new FetchResponse { Responses = [new() { Topic = topic.Topic, Partitions = [fetched] }] };
+            case ListOffsetsRequest { Topics: [{ Partitions: [var asked] } topic] }:
+                long offset = asked.Timestamp == Earliest ? LogOf(topic.Name).Start : LogOf(topic.Name).End;
+                return new ListOffsetsResponse { Topics = [new() { Name = topic.Name, Partitions = [new() { Offset = offset }] }] };
+            case OffsetForLeaderEpochRequest { Topics: [{ Partitions: [var asked] }] }:
+                long end = Log.FindEndOf(asked.LeaderEpoch);
+                return new OffsetForLeaderEpochResponse { Topics = [new() { Partitions = [new() { EndOffset = end }] }] };
+            default:
+                return Produce((ProduceRequest)request);
+        }
+    }
+
+    private ProduceResponse Produce(ProduceRequest request)
+    {
+        ProduceRequestTopicData topic = request.TopicData.Single();
+        TextLog log = LogOf(topic.Name);
+        var result = new ProduceResponsePartitionResponse { BaseOffset = log.End, LogAppendTimeMs = -1 };
+        foreach (byte[] batch in TextLog.Split(topic.PartitionData.Single().Records!))
+        {
+            RecordBatchHeader header = TextLog.HeaderOf(batch);
+            Assert.Equal((request.Acks == CopiedBatches.Acks ? log.End : 0, -1), (header.BaseOffset, header.PartitionLeaderEpoch));
+            log.Append(batch);
+        }
+        Acks.Add(request.Acks);
+        OnProduced?.Invoke(result);
+        return new ProduceResponse { Responses = [new() { Name = topic.Name, PartitionResponses = [result] }] };
+    }
+
+    private sealed record PlayedLink(PlayedSide Side) : NodeLink(null!, "", 0)
+    {
+        public override Task<T> SendAsync<T>(ApiKey api, short version, IMessage request, IEnumerable<IMessage>? preceding = null)
+        {
+            foreach (IMessage earlier in preceding ?? []) Side.Answer(earlier);
+            return Task.FromResult((T)Side.Answer(request));
+        }
+    }
+}
