@@ -39,7 +39,7 @@ internal static class IdleWait
     /// <summary>The ends are read last, so they include what the committed work has written to repartition topics.</summary>
     private static async Task<string?> FindBehindAsync(StreamsContext context, CancellationToken cancellationToken)
     {
-        IAdminClient admin = context.Client.Admin;
+        IAdminClient admin = context.Admin;
         TopicPartition[] inputs =
         [
             .. from topic in context.PartitionCounts

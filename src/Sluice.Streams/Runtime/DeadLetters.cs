@@ -14,7 +14,7 @@ internal sealed class DeadLetters(StreamsContext context, int partition)
     /// <summary>Creates the dead letter topic of a source if it is missing and that is allowed, and returns its name.</summary>
     public static async Task<string> EnsureTopicAsync(StreamsContext context, string source, CancellationToken cancellationToken)
     {
-        IAdminClient admin = context.Client.Admin;
+        IAdminClient admin = context.Admin;
         string topic = FailureTopicNames.Fill(context.Options.DeadLetter.TopicFormat, source, context.Id);
         context.Host.ReserveTopic(topic);
         var found = (await admin.DescribeTopicsAsync([topic], cancellationToken).ConfigureAwait(false))[0];

@@ -13,7 +13,7 @@ internal sealed class InternalTopics(StreamsContext context)
     private const string SegmentBytes = "segment.bytes";
 
     private readonly Topology _topology = context.Topology;
-    private readonly IAdminClient _admin = context.Client.Admin;
+    private readonly IAdminClient _admin = context.Admin;
     private Dictionary<string, Uuid> _ids = []; // empty until the first success
     private int _deletionsSeen; // in a row
 

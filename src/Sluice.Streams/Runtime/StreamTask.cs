@@ -118,8 +118,9 @@ internal sealed class StreamTask(StreamsContext context, RawConsumer consumer, S
         await earlier.ConfigureAwait(false);
         await _oldCalls.WaitAsync(cancellationToken).ConfigureAwait(false); // A key must not have two calls at once.
         await Task.Delay(delay, context.Time, cancellationToken).ConfigureAwait(false);
+        Task RestoreAsync() => State.RestoreAsync(context.Client, cancellationToken);
         if (inputs.Length > 0)
-            return await TaskStart.PrepareAsync(context, consumer, this, inputs, cancellationToken).ConfigureAwait(false);
+            return await TaskStart.PrepareAsync(context, consumer, this, inputs, RestoreAsync, cancellationToken).ConfigureAwait(false);
         await State.FollowAsync(context.Client, cancellationToken).ConfigureAwait(false);
         return null;
     }

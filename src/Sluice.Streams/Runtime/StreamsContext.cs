@@ -25,6 +25,8 @@ internal sealed record StreamsContext(
 
     public string Id => Topology.ApplicationId;
 
+    public IAdminClient Admin { get => field ?? Client.Admin; init; }
+
     public TimeSpan Now => Time.GetElapsedTime(_start);
 
     public StreamsAssignor Assignor { get; } = new(Time);

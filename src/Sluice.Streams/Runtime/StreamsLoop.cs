@@ -36,7 +36,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
     {
         (_context, _aborting) = (context, aborting);
         _consumer = ClientSetup.CreateConsumer(context, OnAssigned, OnRemovedAsync);
-        _writer = new TransactionWriter(context, _consumer, folder.Id);
+        _writer = new TransactionWriter(context, _consumer, folder.Id, id => ClientSetup.CreateProducer(context, id));
         Tasks = new TaskSet(context, _consumer, folder);
         _upkeep = new Upkeep(context, topics, folder, Tasks);
         _turns = new TaskTurns(context.Options.Parallelism, aborting);

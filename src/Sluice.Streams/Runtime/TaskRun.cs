@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Streams.State;
 using Sluice.Streams.Tasks;
 using Sluice.Streams.Watermarks;
@@ -26,6 +27,7 @@ internal sealed class TaskRun
                join input in _core.Inputs on offset.Topic equals input.Topic
                select new InputFeed(context, consumer, input, offset),
         ];
+        Check.That(Feeds.Length == start.Offsets.Length);
         Output.Tally.Counts[Counter.OutOfRange] = start.Deleted;
         Watermarks = new TaskWatermarks(context, this, _core, start);
         _hasWorked = !start.IsCommitted;
@@ -86,7 +88,7 @@ internal sealed class TaskRun
     public void OnChangesWritten(string changelog, int records, long lastOffset)
     {
         CommittedStore store = Owner.State.Stores.First(store => store.Partition.Topic == changelog);
-        if (lastOffset + 1 - records < store.Position.Offset)
+        if (!store.Position.CanGrowTo(lastOffset + 1, records))
             throw RuntimeErrors.ChangelogLost(_context.Id, $"{store.Partition}", "was truncated or created again");
         _lastWritten[changelog] = lastOffset;
     }

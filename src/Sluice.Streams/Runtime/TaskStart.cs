@@ -15,7 +15,8 @@ internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitte
 
     /// <summary>Finds the offsets, and then restores the state that belongs to them.</summary>
     public static async Task<TaskStart> PrepareAsync(
-        StreamsContext context, RawConsumer consumer, StreamTask task, TopicPartition[] inputs, CancellationToken cancellationToken)
+        StreamsContext context, RawConsumer consumer, StreamTask task, TopicPartition[] inputs, Func<Task> restore,
+        CancellationToken cancellationToken)
     {
         // Starts are read before the committed offsets and ends after them, so that another owner's progress never looks like a loss.
         Dictionary<TopicPartition, long> starts = await ListAsync(context, inputs, OffsetSpec.Earliest, cancellationToken)
@@ -46,7 +47,7 @@ internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitte
             offsets.Add(new TopicPartitionOffset(input.Topic, input.Partition, chosen, Metadata: offset.Metadata));
         }
 
-        await task.State.RestoreAsync(context.Client, cancellationToken).ConfigureAwait(false);
+        await restore().ConfigureAwait(false);
         if (task.State.Stores.FirstOrDefault(store => store.Position.Offset < written[store.Partition]) is { } behind)
             throw RuntimeErrors.RestoreEndedEarly(behind.Partition, behind.Position.Offset, written[behind.Partition]);
         foreach (CommittedStore store in task.State.Stores) context.Partitioners.ThrowIfMoved(store, context.PartitionCounts);
@@ -69,7 +70,7 @@ internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitte
 
     public static async Task<Dictionary<TopicPartition, long>> ListAsync(
         StreamsContext context, IEnumerable<TopicPartition> partitions, OffsetSpec at, CancellationToken cancellationToken) =>
-        (await context.Client.Admin.ListOffsetsAsync(partitions, at, cancellationToken: cancellationToken).ConfigureAwait(false))
+        (await context.Admin.ListOffsetsAsync(partitions, at, cancellationToken: cancellationToken).ConfigureAwait(false))
         .ToDictionary(static result => result.Item, static result => result.EnsureSuccess().Offset.Value);
 
     private static bool HasEntries(CommittedStore store) => store.MaxTime >= 0;

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Streams.Tasks;
 using RawProducer = Sluice.IProducer<System.ReadOnlyMemory<byte>?, System.ReadOnlyMemory<byte>?>;
 using RawProducerRecord = Sluice.ProducerRecord<System.ReadOnlyMemory<byte>?, System.ReadOnlyMemory<byte>?>;
@@ -10,7 +11,9 @@ namespace Sluice.Streams.Runtime;
 /// That settles the last transaction either way, and fences its requests that are still under way.
 /// </summary>
 /// <param name="processId">That of the state folder, so that after a crash the next process ends the open transaction at once.</param>
-internal sealed class TransactionWriter(StreamsContext context, RawConsumer consumer, Guid processId) : IAsyncDisposable
+/// <param name="open">Creates the producer for a transactional id.</param>
+internal sealed class TransactionWriter(StreamsContext context, RawConsumer consumer, Guid processId, Func<string, RawProducer> open)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan CountLifetime = TimeSpan.FromMinutes(1);
 
@@ -28,7 +31,7 @@ internal sealed class TransactionWriter(StreamsContext context, RawConsumer cons
     {
         try
         {
-            _producer ??= ClientSetup.CreateProducer(context, $"{context.Id}-{_processId}");
+            _producer ??= open($"{context.Id}-{_processId}");
             RawTransaction transaction = await _producer.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
             if (runs.Count > 0) await WriteAsync(transaction, runs, cancellationToken).ConfigureAwait(false);
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
@@ -91,6 +94,7 @@ internal sealed class TransactionWriter(StreamsContext context, RawConsumer cons
         ConsumerGroupMetadata member = consumer.Group;
         if (member.GenerationOrEpoch < 0) throw RuntimeErrors.NoMember();
         TopicPartitionOffset[] offsets = [.. runs.SelectMany(static run => run.GetOffsets())];
+        Check.That(offsets.Length >= runs.Count); // Without an offset, nothing would fence a task.
         await transaction.SendOffsetsAsync(offsets, member, cancellationToken).ConfigureAwait(false);
     }
 

@@ -9,7 +9,7 @@ internal sealed class Upkeep(StreamsContext context, InternalTopics topics, Stat
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<TopicPartition, long> _purged = [];
-    private readonly ChangelogPurge _changelogs = new(context.Client.Admin);
+    private readonly ChangelogPurge _changelogs = new(context.Admin);
     private TimeSpan _endedAt = context.Now;
     private bool _isUrgent;
 
@@ -54,7 +54,7 @@ internal sealed class Upkeep(StreamsContext context, InternalTopics topics, Stat
 
             // To the consumer, a partition without a leader looks like one without records.
             TopicPartition[] inputs = Array.ConvertAll(committed, static offset => offset.TopicPartition);
-            var ends = await context.Client.Admin.ListOffsetsAsync(inputs, OffsetSpec.Latest, cancellationToken: stopping)
+            var ends = await context.Admin.ListOffsetsAsync(inputs, OffsetSpec.Latest, cancellationToken: stopping)
                 .ConfigureAwait(false);
             foreach (var end in ends) end.EnsureSuccess();
             isVerified = true;
@@ -76,7 +76,7 @@ internal sealed class Upkeep(StreamsContext context, InternalTopics topics, Stat
             context.Topology.RepartitionTopics.Any(topic => topic.Name == offset.Topic)
             && offset.Offset.Value > _purged.GetValueOrDefault(offset.TopicPartition));
         if (done.Length == 0) return;
-        foreach (var result in await context.Client.Admin.DeleteRecordsAsync(done, stopping).ConfigureAwait(false))
+        foreach (var result in await context.Admin.DeleteRecordsAsync(done, stopping).ConfigureAwait(false))
             _purged[result.Item] = result.EnsureSuccess().Offset.Value;
     }
 }

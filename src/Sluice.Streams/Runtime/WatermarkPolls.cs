@@ -125,7 +125,7 @@ internal sealed class WatermarkPolls
 
     private async Task<GroupPoll?> AskAsync(GroupPoll poll, TopicPartition[] inputs, CancellationToken stopping)
     {
-        IAdminClient admin = _context.Client.Admin;
+        IAdminClient admin = _context.Admin;
         try
         {
             if (poll.At - _countedAt >= LongestPause) (_counts, _countedAt) = (await CountAsync(stopping).ConfigureAwait(false), poll.At);
@@ -159,7 +159,7 @@ internal sealed class WatermarkPolls
         Dictionary<string, int> counts = Plan.Topics.SelectMany(static topic => topic.Upstream).Distinct()
             .ToDictionary(static name => name, name => Math.Max(_counts.GetValueOrDefault(name), _context.PartitionCounts[name]));
         if (counts.Count == 0) return counts;
-        foreach (var topic in await _context.Client.Admin.DescribeTopicsAsync([.. counts.Keys], stopping).ConfigureAwait(false))
+        foreach (var topic in await _context.Admin.DescribeTopicsAsync([.. counts.Keys], stopping).ConfigureAwait(false))
         {
             if (topic.IsSuccess) counts[topic.Item] = Math.Max(counts[topic.Item], topic.EnsureSuccess().Partitions.Count);
         }

@@ -11,6 +11,9 @@ internal readonly record struct ChangelogPosition(Uuid TopicId, long Offset, lon
     public ChangelogPosition Advance(long offset, int records) =>
         this with { Offset = offset, Skipped = Skipped + offset - Offset - records };
 
+    /// <summary>Returns false if so many new records can't end at this offset, because the log has lost what the copy has.</summary>
+    public bool CanGrowTo(long end, long records) => end - records >= Offset;
+
     /// <summary>
     /// Compaction removes a tombstone <c>delete.retention.ms</c> after it was appended, at the earliest. A copy that has fallen further
     /// behind than that, and has then met a gap, could keep a deleted key for ever.

@@ -80,11 +80,8 @@ internal sealed class CommittedStore(StoreDescription description, int partition
     {
         lock (_lock)
         {
-            if (offset - _position.Offset < changes.Entries.Count)
-            {
-                // The offsets have gone back, so the entries no longer equal any part of the changelog.
+            if (!_position.CanGrowTo(offset, changes.Entries.Count))
                 throw Fail(new InvalidDataException($"{Partition} was truncated or created again while its task was running."));
-            }
             foreach (Row row in changes.Entries.Rows) Engine.Apply(row.Key, row.Cells);
             MaxTime = Math.Max(MaxTime, changes.MaxTime);
             _position = new ChangelogPosition(_position.TopicId, offset, writtenAtMs, Skipped: 0);

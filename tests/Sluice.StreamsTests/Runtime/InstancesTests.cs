@@ -43,7 +43,7 @@ public sealed class InstancesTests : ShopFixture
 
         Cluster.Faults.On(ApiKey.Fetch).FromClient("two").Times(int.MaxValue).DropConnection();
         Instance two = await StartAsync(Count, "two");
-        await UntilAsync(() => two.Status.StandbyLag > Placement.AcceptableLag);
+        await UntilAsync(() => two.Status.StandbyLag > Placement.AcceptableLag || two.Status.Partitions.Count > 0);
         Assert.Equal([0, 1], one.Status.Partitions);
         Cluster.Faults.Clear();
         await SharedAsync(one, two);

@@ -1,0 +1,235 @@
+using System.Data.Common;
+using System.Diagnostics.Metrics;
+using System.Text;
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Logging.Abstractions;
+using Sluice.Outbox;
+using Xunit;
+
+namespace Sluice.ApplicationTests.Outbox;
+
+/// <summary>
+/// The relay step by step, with a database in memory and no broker. An event is a word of its topic, its key (or a dash) and a number.
+/// </summary>
+public sealed class RuleTests : IDisposable
+{
+    private readonly SqliteConnection _connection = new($"Data Source={Guid.NewGuid()};Mode=Memory;Cache=Shared");
+    private readonly Meter _meter = new("test");
+    private readonly OutboxOptions _options = new();
+    private readonly List<ProducerRecord<byte[], byte[]>> _sent = [];
+    private Func<string, ErrorCode?> _refuse = _ => null;
+    private int _allowed = int.MaxValue;
+
+    public RuleTests()
+    {
+        _connection.Open();
+        Query(_options.UseSqlite(SqliteFactory.Instance.CreateDataSource(_connection.ConnectionString)).GetSchemaScript());
+    }
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private string Sent => string.Join(' ', _sent.Select(NameOf));
+
+    private string Left => Query("select group_concat(value, ' ') from sluice_outbox");
+
+    [Theory]
+    [InlineData(ErrorCode.MessageTooLarge, "tb5 ua6")]
+    [InlineData(ErrorCode.RecordListTooLarge, "tb5 ua6")]
+    [InlineData(ErrorCode.InvalidRecord, "tb5 ua6")]
+    [InlineData(ErrorCode.NotEnoughReplicas, "ua6")]
+    public async Task An_event_stays_until_it_is_acknowledged_and_is_never_overtaken(ErrorCode error, string meanwhile)
+    {
+        await AddAsync("ta1 ta2 tb3 t-4");
+        _refuse = name => name == "ta1" ? error : null;
+        Assert.True(await PublishAsync());
+        Assert.Equal(("ta1 tb3 t-4", "ta1 ta2"), (Sent, Left));
+        OutboxStatus status = await new EventTable(_options).GetStatusAsync(Token);
+        Assert.Equal((2, 1), (status.Pending, status.Failed));
+
+        await AddAsync("tb5 ua6");
+        Assert.Equal((true, meanwhile), (await PublishAsync(), Sent));
+        Assert.Equal((false, "ta1"), (await PublishAsync(isForRetries: true), Sent));
+
+        _refuse = _ => null;
+        Assert.Equal((true, "ta1"), (await PublishAsync(isForRetries: true), Sent));
+        Assert.Equal((true, "", false), (await PublishAsync(), Left, await PublishAsync()));
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.InvalidRecord, ErrorCode.InvalidRecord, 9, 2)]
+    [InlineData(ErrorCode.InvalidRecord, ErrorCode.InvalidRecord, 1, 1)]
+    [InlineData(ErrorCode.InvalidRecord, ErrorCode.NotEnoughReplicas, 9, 1)]
+    [InlineData(ErrorCode.NotEnoughReplicas, ErrorCode.NotEnoughReplicas, 9, 2)]
+    public async Task Refused_events_go_one_by_one_while_their_topic_works(ErrorCode first, ErrorCode then, int allowed, int sent)
+    {
+        await AddAsync("ta1 tb2");
+        _refuse = _ => first;
+        Assert.True(await PublishAsync());
+
+        (_refuse, _allowed) = (_ => then, allowed);
+        await PublishAsync(isForRetries: true);
+
+        Assert.Equal((sent, "ta1 tb2"), (_sent.Count, Left));
+    }
+
+    [Theory]
+    [InlineData(0, "ta1 ta2")]
+    [InlineData(1, "ta2")]
+    public async Task A_relay_that_loses_its_lease_leaves_the_rest(int allowed, string left)
+    {
+        await AddAsync("ta1 ta2");
+        _allowed = allowed;
+
+        Assert.Equal((allowed > 0, left), (await PublishAsync(), Left));
+    }
+
+    [Theory]
+    [InlineData(1, false, true)]
+    [InlineData(0, false, false)]
+    [InlineData(1, true, false)]
+    public async Task An_event_keeps_its_headers_and_if_possible_its_time(long addedMs, bool isTooOld, bool hasTime)
+    {
+        await AddAsync("ta1");
+        Query($"update sluice_outbox set added_ms = {addedMs}");
+        _refuse = _ => isTooOld && _sent.Count == 1 ? ErrorCode.InvalidTimestamp : null;
+
+        await PublishAsync();
+
+        Assert.Equal((hasTime, ""), (_sent[^1].Timestamp is not null, Left));
+        Assert.Equal("a"u8.ToArray(), _sent[^1].Key);
+        Assert.Equal(
+            $"null=- empty= full=07 {(isTooOld ? $"{OutboxHeaders.Time}=31 " : "")}{OutboxHeaders.Sequence}=31",
+            string.Join(' ', _sent[^1].Headers!.Select(Show)));
+
+        static string Show(Header one) => $"{one.Key}={(one.ValueIsNull ? "-" : Convert.ToHexString(one.Value.Span))}";
+    }
+
+    [Fact]
+    public async Task Large_events_come_in_smaller_batches()
+    {
+        await AddAsync("t-1 t-2 t-3 t-4 t-5 t-6 t-7 t-8");
+        Query($"update sluice_outbox set key = zeroblob({EventTable.MaxBatchBytes} - 3 - length(headers)) where sequence = 1");
+        _options.BatchSize = 3;
+        Relay relay = CreateRelay(isForRetries: false);
+
+        foreach (int sent in (int[])[1, 2, 4, 7, 8])
+            Assert.Equal((true, sent, sent < 8), (await relay.PublishAsync(Token), _sent.Count, relay.IsBehind));
+    }
+
+    [Fact]
+    public async Task Events_are_added_all_or_none()
+    {
+        Query("create unique index once on sluice_outbox (value)");
+        using DbTransaction transaction = _connection.BeginTransaction();
+
+        await Assert.ThrowsAsync<SqliteException>(() => new EventTable(_options).InsertAsync(transaction, Parse("ta1 ta1"), Token));
+
+        Assert.Equal("", Left);
+    }
+
+    [Fact]
+    public async Task One_instance_has_the_lease_until_it_expires_or_is_released()
+    {
+        _options.LeaseDuration = TimeSpan.FromHours(1);
+        RelayLease one = new(_options, NullLogger.Instance), two = new(_options, NullLogger.Instance);
+        Assert.Equal((true, false, false), (await one.RenewAsync(Token), await one.RenewAsync(Token), await two.RenewAsync(Token)));
+        Assert.Equal((true, false), (one.IsHeld, two.IsHeld));
+
+        Query("update sluice_relay set expires_ms = 0");
+        Assert.Equal((true, false, false), (await two.RenewAsync(Token), await one.RenewAsync(Token), one.IsHeld));
+
+        await two.ReleaseAsync(Token);
+        Assert.Equal((false, true), (two.IsHeld, await one.RenewAsync(Token)));
+        await one.ReleaseAsync(Token);
+        Assert.True(await two.RenewAsync(Token));
+    }
+
+    [Fact]
+    public async Task The_inbox_admits_an_event_once_for_each_consumer_within_its_retention()
+    {
+        var inbox = new Inbox(_options);
+        Query("insert into sluice_inbox values ('c', 'old', 0), ('c', 'new', unixepoch() * 1000)");
+        Assert.False(await inbox.DeleteOldAsync(Token));
+        using DbTransaction transaction = _connection.BeginTransaction();
+
+        bool[] added = await inbox.TryAddAllAsync(transaction, "c", ["x", "new", "old", "x"], Token);
+
+        Assert.Equal([true, false, true, false], added);
+        Assert.True(await inbox.TryAddAsync(transaction, "other", "x", Token));
+        await Assert.ThrowsAsync<ArgumentException>(() => inbox.TryAddAsync(transaction, "c", "", Token));
+        await Assert.ThrowsAsync<ArgumentException>(() => inbox.TryAddAsync(transaction, "", "x", Token));
+    }
+
+    /// <summary>Each event counts as 151 bytes.</summary>
+    [Theory]
+    [InlineData(0, 9, 9999, "")]
+    [InlineData(5, 3, 9999, "3 2")]
+    [InlineData(5, 9, 302, "2 2 1")]
+    [InlineData(2, 9, 301, "1 1")]
+    [InlineData(2, 9, 1, "1 1")]
+    public void Commands_get_all_events_in_their_order(int count, int maxCount, long maxBytes, string sizes)
+    {
+        StoredEvent[] events = [.. Enumerable.Range(0, count).Select(i => new StoredEvent("t", null, null, [], i))];
+
+        List<StoredEvent>[] batches = [.. EventBatches.Split(events, maxCount, maxBytes)];
+
+        Assert.Equal(sizes, string.Join(' ', batches.Select(batch => batch.Count)));
+        Assert.Equal(events, batches.SelectMany(batch => batch));
+    }
+
+    [Fact]
+    public void A_command_has_a_row_for_each_event_and_locks_each_key_once_in_a_fixed_order()
+    {
+        StoredEvent[] events = Parse("tb1 t-2 ta3 tb4");
+        using DbCommand command = _connection.CreateCommand($"select group_concat(column3) from (values {EventBatches.Rows(4, _ => "0")})");
+
+        Assert.Equal("tb1,t-2,ta3,tb4", command.WithRows([.. events]).ExecuteScalar());
+        Assert.Equal(["116097", "116098"], EventBatches.SortLocks(events));
+    }
+
+    public void Dispose()
+    {
+        _connection.Dispose();
+        _meter.Dispose();
+    }
+
+    private static string NameOf(ProducerRecord<byte[], byte[]> record) => Encoding.ASCII.GetString(record.Value!);
+
+    private static StoredEvent[] Parse(string events)
+    {
+        byte[] headers = StoredHeaders.Write(new() { { "null", (byte[]?)null }, { "empty", "" }, { "full", "\a" } });
+        return Array.ConvertAll(events.Split(' '), name => new StoredEvent(
+            name[..1], [(byte)name[1]], Encoding.ASCII.GetBytes(name), headers, name[1] == '-' ? null : (1000 * name[0]) + name[1]));
+    }
+
+    private string Query(string sql)
+    {
+        using DbCommand command = _connection.CreateCommand(sql);
+        return $"{command.ExecuteScalar()}";
+    }
+
+    private async Task AddAsync(string events)
+    {
+        using DbTransaction transaction = _connection.BeginTransaction();
+        await new EventTable(_options).InsertAsync(transaction, Parse(events), Token);
+        await transaction.CommitAsync(Token);
+    }
+
+    private Task<bool> PublishAsync(bool isForRetries = false)
+    {
+        _sent.Clear();
+        return CreateRelay(isForRetries).PublishAsync(Token);
+    }
+
+    private Relay CreateRelay(bool isForRetries)
+    {
+        var producer = Stub.Of<IProducer<byte[], byte[]>>((_, arguments) =>
+        {
+            _sent.Add((ProducerRecord<byte[], byte[]>)arguments[0]!);
+            if (_refuse(NameOf(_sent[^1])) is { } error) throw new KafkaException(new Error(error, "", "refused"));
+            return default(ValueTask<DeliveryResult>);
+        });
+        var metrics = new OutboxMetrics(_options, Stub.Of<IMeterFactory>((_, _) => _meter));
+        return new Relay(_options, producer, () => _sent.Count < _allowed, metrics, NullLogger.Instance, isForRetries);
+    }
+}

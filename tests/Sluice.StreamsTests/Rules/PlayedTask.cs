@@ -1,0 +1,77 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Sluice.Streams;
+using Sluice.Streams.Runtime;
+using Sluice.Streams.State;
+using Bytes = System.ReadOnlyMemory<byte>?;
+
+namespace Sluice.StreamsTests.Rules;
+
+/// <summary>A task that counts the keys of <c>in</c>, without a client. Its timers fire at once.</summary>
+internal sealed class PlayedTask : TimeProvider, ILogger
+{
+    public const string Changelog = "app-counts-changelog";
+
+    public PlayedTask(Action<StreamsBuilder>? define = null)
+    {
+        ServiceProvider services = new ServiceCollection().BuildServiceProvider();
+        var builder = new StreamsBuilder("app", SerdeRegistry.Default, services);
+        (define ?? (streams => streams.From<string, string>("in").GroupByKey().Count("counts").To("out")))(builder);
+        var topology = builder.Build();
+        Context = new StreamsContext(topology, new(), null!, null!, services, this, this)
+        {
+            PartitionCounts = topology.Subtopologies.SelectMany(part => part.Sources).ToDictionary(source => source.Name, _ => 1),
+            Admin = Stub.Of<IAdminClient>((_, arguments) => Stub.List(
+                from id in (IEnumerable<TopicPartition>)arguments[0]!
+                let offset = OffsetSpec.Earliest.Equals(arguments[1]) ? InputStart : FindEnd(id.Topic)
+                select new AdminResult<TopicPartition, PartitionOffset>(id, new(offset, null, 0)))),
+        };
+        var last = topology.Subtopologies.MaxBy(part => part.Sources.Any(source => source.IsRepartition))!;
+        Owner = new StreamTask(Context, Consumer, new StateFolder("app", this, this), last, 0);
+        Input = Context.FindInputs(Owner.Part, 0)[0];
+    }
+
+    public StreamsContext Context { get; }
+
+    public StreamTask Owner { get; }
+
+    public TopicPartition Input { get; }
+
+    public PlayedConsumer<Bytes> Consumer { get; } = new();
+
+    public long InputStart { get; set; }
+
+    public Func<string, long> FindEnd { get; set; } = _ => 20;
+
+    public int Timers { get; private set; }
+
+    public List<string> Said { get; } = [];
+
+    public Task<TaskStart> PrepareAsync(long restoredUpTo = 0) => TaskStart.PrepareAsync(Context, Consumer, Owner, [Input], async () =>
+    {
+        await Owner.State.OpenAsync(default);
+        ConsumeResult<byte[], byte[]>[] records = restoredUpTo > 0 ? [new() { Key = [0], Value = new byte[8] }] : [];
+        foreach (CommittedStore store in Owner.State.Stores) await store.ApplyAsync(records, new(default, restoredUpTo, 0, 0), default);
+    }, default);
+
+    public async Task<TaskRun> StartAsync(long restoredUpTo = 0) => new(Context, Consumer, Owner, await PrepareAsync(restoredUpTo));
+
+    public void Add(TaskRun run, string keys)
+    {
+        foreach (byte[] key in keys.Select(key => new[] { (byte)key }))
+            run.Feeds[0].Add([new() { Offset = Consumer.Position++, Key = key, Value = key, Headers = new() { { "h", key } } }]);
+    }
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        Timers++;
+        return base.CreateTimer(callback, state, dueTime > TimeSpan.Zero ? TimeSpan.Zero : dueTime, period);
+    }
+
+    public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => true;
+
+    public void Log<T>(LogLevel logLevel, EventId eventId, T state, Exception? exception, Func<T, Exception?, string> formatter) =>
+        Said.Add(formatter(state, exception));
+}

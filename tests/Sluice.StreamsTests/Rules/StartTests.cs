@@ -1,0 +1,70 @@
+using Sluice.Streams;
+using Sluice.Streams.Runtime;
+using Sluice.Streams.Tasks;
+using Xunit;
+
+namespace Sluice.StreamsTests.Rules;
+
+/// <summary>Where a task begins, and when it must not. Its input has the offsets 10 to 19.</summary>
+public sealed class StartTests
+{
+    [Theory]
+    [InlineData(null, null, false, 10, 0)]
+    [InlineData(null, AutoOffsetReset.Latest, false, 20, 0)]
+    [InlineData(null, AutoOffsetReset.Latest, true, 10, 0)]
+    [InlineData(null, AutoOffsetReset.None, false, null, 0)]
+    [InlineData(10, AutoOffsetReset.None, false, 10, 0)]
+    [InlineData(20, null, true, 20, 0)]
+    [InlineData(21, null, false, null, 0)]
+    [InlineData(7, AutoOffsetReset.Latest, false, 10, 3)]
+    [InlineData(9, AutoOffsetReset.None, false, null, 0)]
+    [InlineData(9, null, true, null, 0)]
+    public async Task No_record_is_skipped_silently(int? committed, AutoOffsetReset? reset, bool isInternal, int? offset, int deleted)
+    {
+        var task = new PlayedTask(isInternal ? streams => streams.From<string, string>("in").Repartition("r").To("out") : null);
+        (task.InputStart, task.Context.Options.Consumer.AutoOffsetReset) = (10, reset);
+        if (committed is { } known) task.Consumer.Committed[task.Input] = new(task.Input.Topic, 0, known);
+        if (offset is null)
+        {
+            Assert.Matches("SLU5305", (await Assert.ThrowsAsync<StreamsFailedException>(() => task.PrepareAsync())).Message);
+            return;
+        }
+
+        TaskRun run = await task.StartAsync();
+
+        Assert.Equal((offset.Value, deleted), (task.Consumer.Position, run.Output.Tally.Counts[Counter.OutOfRange]));
+        Assert.Equal(committed != offset, run.NeedsCommit);
+        Assert.Matches(deleted > 0 ? "7 to 9 " : "^$", string.Concat(task.Said));
+    }
+
+    /// <summary>The last commit says that the changelog has reached offset 5.</summary>
+    [Theory]
+    [InlineData(0, 5, "^$")]
+    [InlineData(4, 5, "^$")]
+    [InlineData(5, 5, "SLU5303")]
+    [InlineData(0, 4, "SLU5311")]
+    public async Task A_task_starts_only_with_all_its_committed_state(int shortAnswers, long restoredUpTo, string error)
+    {
+        int asked = 0;
+        var task = new PlayedTask { FindEnd = topic => topic == PlayedTask.Changelog && asked++ < shortAnswers ? 4 : 5 };
+        var marks = new TaskMarks();
+        marks.Set(PlayedTask.Changelog, 5);
+        task.Consumer.Committed[task.Input] = new("in", 0, 0, Metadata: marks.Write(0));
+
+        Exception? failure = await Record.ExceptionAsync(() => task.PrepareAsync(restoredUpTo));
+
+        Assert.Matches(error, failure?.Message ?? "");
+        Assert.Equal((Math.Min(shortAnswers, 4), 0), (task.Timers, task.Said.Count));
+    }
+
+    [Fact]
+    public async Task State_without_offsets_is_reported()
+    {
+        var task = new PlayedTask();
+
+        await task.PrepareAsync(restoredUpTo: 1);
+
+        Assert.Single(task.Said);
+        Assert.Equal(-1, TaskStart.FindChangelogEnd([], PlayedTask.Changelog));
+    }
+}
