@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Sluice.Mutation;
 
 /// <summary>Code that protects records, and the tests that must notice a change of it.</summary>
-/// <param name="Name">What <c>--area</c> calls it.</param>
+/// <param name="Name">What <c>--area</c> calls it. An area has a row for each of its projects.</param>
 /// <param name="Project">The project in <c>src</c>.</param>
 /// <param name="Files">A regular expression for the beginnings of the paths in that project.</param>
 /// <param name="Tests">No other tests are run for it.</param>
@@ -20,6 +20,17 @@ internal sealed record Area(string Name, string Project, string Files, params Te
     private const string TombstoneFiles = "Compaction/(RemovalMark|Leftovers|BatchFilter)|Logs/LogRemovals";
     private const string TieringFiles = @"Remote/(Stranger|StoreEnd|PresenceMark\.cs)";
     private const string KeepingFiles = "Keeping/(TopicHolds|PartitionRestore|KeepingRules)|Images/(KeptPartition|DeletedTieredTopics)";
+
+    private const string MirrorFiles = "Engines/Mirroring/(TargetWriter|Record|PendingWrites|MirroredPartition|MirrorNotes|Batch"
+        + "|FetchedBatches|Offset|CopyState|SharedProducer|LogComparison|TailComparison|DivergenceSearch|GroupOffsetHistory)";
+
+    private const string BackupFiles = @"Engines/Backups/(BackupFolder|LogCopy\.|TransactionCut|OffsetReplay|ShareReplay|CompactedEnds"
+        + @"|Manifest\.|RestoredSegments|SegmentWriter)";
+
+    private const string CommitFiles = "Runtime/(TransactionWriter|TaskRun|TaskStart|OutputBuffer)|Tasks/TaskMarks"
+        + "|State/(CopyProgress|Changelog(Position|Format|Purge)|Checkpoint|PartitionEnd|ChangeBuffer|StoreJournal|SnapshotFile)";
+
+    private const string OutboxFiles = @"Relay\.|RelayLease|OrderedSend|SendFailure|EventTable|EventBatches|Inbox|Stored";
 
     public static IReadOnlyList<Area> All { get; } =
     [
@@ -40,11 +51,27 @@ internal sealed record Area(string Name, string Project, string Files, params Te
             new("Sluice.CliTests", "Sluice.CliTests.Commands.CopyRuleTests"),
             new("Sluice.CliTests", "Sluice.CliTests.Commands.UndoRulesTests")),
         new("streams", "Sluice.Streams", "Watermarks/", new TestGroup("Sluice.StreamsTests", "Sluice.StreamsTests.Watermarks")),
+        new(
+            "commits", "Sluice.Streams", CommitFiles, Streams("Rules"), Streams("State.CopyProgressTests"), Streams("State.StoreTests"),
+            Streams("State.StoreModelTests"), Streams("State.StateFileTests"), Streams("Operators.OverlapTests"),
+            Streams("Operators.ChangedTopologyTests")),
+        new("journal", "Sluice.Storage", "Journal/|Recovery/JournalReplay", Storage("Sluice.Tests.Storage.Journal")),
+        new("kept", "Sluice.Storage", "Keeping/", Storage("Sluice.Tests.Storage.Keeping")),
+        new(
+            "kept", "Sluice.Server", "Replicas/Keeping/(LogKeeping|KeptFolders)",
+            new TestGroup("Sluice.Tests", "Sluice.Tests.Server.Keeping.TopicRestoreTests")),
+        new("mirror", "Sluice.Cli", MirrorFiles, Cli("Mirroring.Rules"), Cli("Mirroring.TranslationTests")),
+        new("backups", "Sluice.Cli", BackupFiles, Cli("Backups.Rules")),
+        new("outbox", "Sluice.Outbox", OutboxFiles, new TestGroup("Sluice.ApplicationTests", "Sluice.ApplicationTests.Outbox.RuleTests")),
     ];
 
     public bool Contains(string path) => Regex.IsMatch(path, $"^src/{Project}/({Files})");
 
     private static TestGroup Storage(string name) => new("Sluice.StorageTests", name);
+
+    private static TestGroup Cli(string name) => new("Sluice.CliTests", $"Sluice.CliTests.{name}");
+
+    private static TestGroup Streams(string name) => new("Sluice.StreamsTests", $"Sluice.StreamsTests.{name}");
 
     private static TestGroup Pure(string name) => new("Sluice.PureTests", name);
 }

@@ -8,6 +8,9 @@ internal static class Campaign
 {
     private const int GoalPercent = 90;
 
+    /// <summary>Some mutants don't compile, so more are tried at once than are needed.</summary>
+    private const int Spare = 40;
+
     /// <summary>Returns true if the tests pass without mutants, and kill enough of them.</summary>
     public static bool Run(Options options)
     {
@@ -44,19 +47,20 @@ internal static class Campaign
     private static Mutant[] CompileSample(Options options, string folder)
     {
         SourceProject[] projects =
-            [.. options.Areas.Select(static area => area.Project).Distinct().Select(static name => new SourceProject(name))];
-        (SourceProject Project, Mutant Mutant)[] all =
+            [.. options.Areas.DistinctBy(area => area.Project).Select(area => new SourceProject(area.Project, area.Tests[0].Project))];
+        Mutant[] all =
         [
             .. from project in projects
             from file in project.Files
             where options.Areas.Any(area => area.Contains(file.FilePath)) && file.FilePath.Contains(options.Only, StringComparison.Ordinal)
             from mutant in Operators.FindMutants(file)
-            select (project, mutant),
+            select mutant,
         ];
         new Random(options.Seed).Shuffle(all);
         Mutant[] sample =
         [
-            .. all.Where(static entry => entry.Project.Compiles(entry.Mutant)).Take(options.Count).Select(static entry => entry.Mutant)
+            .. all.Chunk(options.Count + Spare)
+                .SelectMany(some => some.Intersect(projects.SelectMany(project => project.FindCompiling(some)))).Take(options.Count)
                 .OrderBy(static mutant => mutant.Path, StringComparer.Ordinal).ThenBy(static mutant => mutant.Piece.Start),
         ];
         foreach (SourceProject project in projects) project.Emit(sample, folder);
@@ -94,10 +98,10 @@ internal static class Campaign
 
     private static bool PrintScore(Options options, Mutant[] sample, bool[] killed)
     {
-        foreach (Area area in options.Areas)
+        foreach (IGrouping<string, Area> area in options.Areas.GroupBy(static part => part.Name))
         {
-            bool[] ofArea = [.. killed.Where((_, id) => area.Contains(sample[id].Path))];
-            Console.WriteLine($"{area.Name}: {ofArea.Count(true)} of {ofArea.Length} killed");
+            bool[] ofArea = [.. killed.Where((_, id) => area.Any(part => part.Contains(sample[id].Path)))];
+            Console.WriteLine($"{area.Key}: {ofArea.Count(true)} of {ofArea.Length} killed");
         }
 
         int percent = 100 * killed.Count(true) / Math.Max(1, killed.Length);

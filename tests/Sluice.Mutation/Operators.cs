@@ -60,11 +60,16 @@ internal static class Operators
         node is ExpressionStatementSyntax or ReturnStatementSyntax or ContinueStatementSyntax or BreakStatementSyntax
             or ThrowStatementSyntax or YieldStatementSyntax;
 
-    /// <summary>Texts and assertions decide nothing. A static initializer runs only once, so its mutants can't be switched.</summary>
+    /// <summary>
+    /// Texts, assertions and the argument of <c>ConfigureAwait</c> decide nothing. A static initializer runs only once, so its mutants
+    /// can't be switched.
+    /// </summary>
     private static bool IsLeftOut(SyntaxNode node) => node switch
     {
         ExpressionStatementSyntax statement => IsLeftOut(statement.Expression),
         InvocationExpressionSyntax call => call.Expression.ToString() == "Check.That",
+        ArgumentListSyntax { Parent: InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax method } } =>
+            method.Name.Identifier.Text == nameof(Task.ConfigureAwait),
         ConditionalExpressionSyntax choice => IsText(choice.WhenTrue) && IsText(choice.WhenFalse),
         FieldDeclarationSyntax field => field.Modifiers.Any(SyntaxKind.StaticKeyword) || field.Modifiers.Any(SyntaxKind.ConstKeyword),
         EqualsValueClauseSyntax { Parent: PropertyDeclarationSyntax property } => property.Modifiers.Any(SyntaxKind.StaticKeyword),

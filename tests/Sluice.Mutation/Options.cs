@@ -38,7 +38,7 @@ internal sealed record Options
     /// <summary>Returns the options that repeat a run.</summary>
     public string[] ToArguments() =>
     [
-        "--seed", $"{Seed}", "--count", $"{Count}", "--area", string.Join(',', Areas.Select(static area => area.Name)),
+        "--seed", $"{Seed}", "--count", $"{Count}", "--area", string.Join(',', Areas.Select(static area => area.Name).Distinct()),
         .. Only == "" ? [] : new[] { "--only", Only },
         .. WithSlowTests ? new[] { "--slow" } : [],
     ];
@@ -52,7 +52,7 @@ internal sealed record Options
         {
             "--seed" when isNumber => this with { Seed = number },
             "--count" when isNumber => this with { Count = number },
-            "--area" when areas.Length == names.Length => this with { Areas = areas },
+            "--area" when names.All(one => areas.Any(area => area.Name == one)) => this with { Areas = areas },
             "--only" => this with { Only = value },
             _ => null,
         };

@@ -9,6 +9,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Emit;
 using Microsoft.CodeAnalysis.Text;
 using Microsoft.Extensions.Logging.Generators;
+using Microsoft.Interop;
 using Sluice.TestKit;
 
 namespace Sluice.Mutation;
@@ -20,69 +21,96 @@ namespace Sluice.Mutation;
 internal sealed class SourceProject
 {
     private readonly string _name;
+    private readonly string _builtAssembly;
     private readonly CSharpCompilation _original;
 
-    public SourceProject(string name)
+    /// <param name="name">The project.</param>
+    /// <param name="testProject">One that references it. The packages that it needs lie only there.</param>
+    public SourceProject(string name, string testProject)
     {
-        _name = name;
+        var project = XDocument.Load(Repository.PathOf($"src/{name}/{name}.csproj"));
+        _name = project.Descendants("AssemblyName").SingleOrDefault()?.Value ?? name;
+        _builtAssembly = Path.Combine(TestRunner.FolderOf(testProject), $"{_name}.dll");
         string generated = Repository.PathOf($"src/{name}/obj/Debug/net10.0");
         IEnumerable<string> sources =
-            Repository.CSharp($"src/{name}").Concat(FindLinked(name)).Concat(Directory.GetFiles(generated, "*.cs"));
+            Repository.CSharp($"src/{name}").Concat(FindLinked(name, project)).Concat(Directory.GetFiles(generated, "*.cs"));
         string frameworks = Path.GetFullPath("../..", Path.GetDirectoryName(typeof(object).Assembly.Location)!);
         string[] references =
         [
             .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
                 .Where(path => path.StartsWith(frameworks, StringComparison.Ordinal)),
-            .. Directory.GetFiles(Path.GetDirectoryName(BuiltAssembly)!, "*.dll").Where(path => Path.GetFileName(path) != $"{name}.dll"),
+            .. FindReferences(_builtAssembly, []),
             typeof(MutantSwitch).Assembly.Location,
         ];
+        bool isProgram = project.Descendants("OutputType").Any(static type => type.Value == "Exe");
+        OutputKind kind = isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary;
         var written = CSharpCompilation.Create(
-            name,
+            _name,
             sources.Select(static path => CSharpSyntaxTree.ParseText(File.ReadAllText(Repository.PathOf(path)), path: path)),
             references.DistinctBy(Path.GetFileName).Select(static path => MetadataReference.CreateFromFile(path)),
-            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release));
-        CSharpGeneratorDriver.Create(new RegexGenerator(), new JsonSourceGenerator(), new LoggerMessageGenerator())
+            new CSharpCompilationOptions(kind, allowUnsafe: true, optimizationLevel: OptimizationLevel.Release));
+        CSharpGeneratorDriver
+            .Create(new RegexGenerator(), new JsonSourceGenerator(), new LoggerMessageGenerator(), new LibraryImportGenerator())
             .RunGeneratorsAndUpdateCompilation(written, out Compilation completed, out _);
         _original = (CSharpCompilation)completed;
     }
 
     public IEnumerable<SyntaxTree> Files => _original.SyntaxTrees;
 
-    /// <summary>The tests' copy, because the packages that it needs lie only there.</summary>
-    private string BuiltAssembly =>
-        Path.Combine(TestRunner.FolderOf(Area.All.First(area => area.Project == _name).Tests[0].Project), $"{_name}.dll");
-
-    /// <summary>Compiles only the member that has the mutant.</summary>
-    public bool Compiles(Mutant mutant)
+    /// <summary>Returns the mutants that compile. A compilation is dear, so each has one mutant of every member.</summary>
+    public IEnumerable<Mutant> FindCompiling(IEnumerable<Mutant> mutants)
     {
-        SyntaxTree file = mutant.Host.SyntaxTree;
-        SyntaxTree mutated = Insert(file, [(0, mutant)]);
-        TextSpan member = mutant.Host.FirstAncestorOrSelf<MemberDeclarationSyntax>()!.Span;
-        var grown = new TextSpan(member.Start, member.Length + mutated.Length - file.Length);
-        return !_original.ReplaceSyntaxTree(file, mutated).GetSemanticModel(mutated).GetDiagnostics(grown).Any(IsError);
+        var rounds = mutants.Where(mutant => _original.ContainsSyntaxTree(mutant.Host.SyntaxTree))
+            .GroupBy(MemberOf).SelectMany(static ofMember => ofMember.Index()).GroupBy(static one => one.Index, static one => one.Item);
+        foreach (IEnumerable<Mutant> round in rounds)
+        {
+            CSharpCompilation mutated = Insert(round);
+            foreach (Mutant mutant in round)
+            {
+                SyntaxTree file = mutated.SyntaxTrees.First(tree => tree.FilePath == mutant.Path);
+                TextSpan member = ListMembers(file)[ListMembers(mutant.Host.SyntaxTree).IndexOf(MemberOf(mutant))].Span;
+                if (!mutated.GetSemanticModel(file).GetDiagnostics(member).Any(IsError)) yield return mutant;
+            }
+        }
     }
 
     /// <summary>Writes the assembly with all its mutants of the sample. The id of a mutant is its index.</summary>
     public void Emit(IReadOnlyList<Mutant> sample, string folder)
     {
-        CSharpCompilation mutated = _original;
-        foreach (IGrouping<SyntaxTree, (int, Mutant)> file in sample.Index().GroupBy(static entry => entry.Item.Host.SyntaxTree))
-        {
-            if (_original.ContainsSyntaxTree(file.Key)) mutated = mutated.ReplaceSyntaxTree(file.Key, Insert(file.Key, file));
-        }
-
-        Assembly built = Assembly.LoadFile(BuiltAssembly);
+        Assembly built = Assembly.LoadFile(_builtAssembly);
         IEnumerable<ResourceDescription> resources = built.GetManifestResourceNames()
             .Select(resource => new ResourceDescription(resource, () => built.GetManifestResourceStream(resource)!, isPublic: true));
         using FileStream output = File.Create(Path.Combine(folder, $"{_name}.dll"));
-        EmitResult result = mutated.Emit(output, manifestResources: resources);
+        EmitResult result = Insert(sample).Emit(output, manifestResources: resources);
         if (!result.Success) throw new InvalidOperationException(string.Join('\n', result.Diagnostics.Where(IsError)));
     }
 
     /// <summary>Returns the files of other projects that a project compiles again.</summary>
-    private static IEnumerable<string> FindLinked(string name) =>
-        from item in XDocument.Load(Repository.PathOf($"src/{name}/{name}.csproj")).Descendants("Compile").Attributes("Include")
+    private static IEnumerable<string> FindLinked(string name, XDocument project) =>
+        from item in project.Descendants("Compile").Attributes("Include")
         select Path.GetFullPath(item.Value, Repository.PathOf($"src/{name}"));
+
+    /// <summary>The tests have more assemblies, whose types could hide those that the project means.</summary>
+    private static HashSet<string> FindReferences(string assembly, HashSet<string> found)
+    {
+        using var module = ModuleMetadata.CreateFromFile(assembly);
+        var metadata = module.GetMetadataReader();
+        foreach (var reference in metadata.AssemblyReferences.Select(metadata.GetAssemblyReference))
+        {
+            string path = Path.Combine(Path.GetDirectoryName(assembly)!, $"{metadata.GetString(reference.Name)}.dll");
+            if (File.Exists(path) && found.Add(path)) FindReferences(path, found);
+        }
+        return found;
+    }
+
+    private static MemberDeclarationSyntax MemberOf(Mutant mutant) => mutant.Host.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
+
+    private static List<MemberDeclarationSyntax> ListMembers(SyntaxTree file) =>
+        [.. file.GetRoot().DescendantNodes(static node => node is not BlockSyntax).OfType<MemberDeclarationSyntax>()];
+
+    private CSharpCompilation Insert(IEnumerable<Mutant> mutants) => mutants.Index()
+        .GroupBy(static entry => entry.Item.Host.SyntaxTree).Where(file => _original.ContainsSyntaxTree(file.Key))
+        .Aggregate(_original, static (mutated, file) => mutated.ReplaceSyntaxTree(file.Key, Insert(file.Key, file)));
 
     private static bool IsError(Diagnostic diagnostic) => diagnostic.Severity == DiagnosticSeverity.Error;
 

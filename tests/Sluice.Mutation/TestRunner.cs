@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Sluice.TestKit;
 
@@ -22,6 +23,9 @@ internal static class TestRunner
             folders.Select(folder => Path.Combine(folder, $"{name.Name}.dll")).FirstOrDefault(File.Exists) is { } path
                 ? context.LoadFromAssemblyPath(path)
                 : null;
+        AssemblyLoadContext.Default.ResolvingUnmanagedDll += (_, name) => options.TestProjects
+            .Select(project => new AssemblyDependencyResolver($"{FolderOf(project)}/{project}.dll").ResolveUnmanagedDllToPath(name))
+            .OfType<string>().Select(NativeLibrary.Load).FirstOrDefault();
         MutantSwitch.Reached = new bool[options.Count];
         bool withSlow = options.WithSlowTests;
         TestCase[] tests = [.. options.Tests.SelectMany(FindClasses).Distinct().SelectMany(type => TestCase.FindAll(type, withSlow))];
