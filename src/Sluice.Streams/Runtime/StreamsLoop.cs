@@ -245,6 +245,7 @@ internal sealed class StreamsLoop : IAsyncDisposable
         {
             await _writer.CommitAsync(runs, _aborting).ConfigureAwait(false);
             foreach (TaskRun run in runs) TryUseState(run.Owner, run.OnCommitted);
+            Tasks.Report(); // With older positions, a rebalance would take a large task for a small one, and move it cold.
             _context.Tally.Counts[Counter.Commits]++;
         }
         catch (KafkaException failure) when (failure is not StreamsFailedException)

@@ -91,7 +91,7 @@ internal sealed class TaskSet(StreamsContext context, RawConsumer consumer, Stat
     private bool HasCaughtUp(int number) =>
         _all.All(task => task.Partition != number || task.Run is not null || task.State.Remaining <= Placement.AcceptableLag);
 
-    private void Report()
+    public void Report()
     {
         foreach (CommittedStore store in _all.SelectMany(static task => task.State.Stores))
         {

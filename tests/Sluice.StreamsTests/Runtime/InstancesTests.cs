@@ -41,6 +41,7 @@ public sealed class InstancesTests : ShopFixture
         Instance one = await StartAsync(Count);
         await one.IdleAsync();
 
+        Assert.InRange(((StreamsApplication)one.App).Context.Assignor.Report.Positions.Values.Sum(), Keys, long.MaxValue);
         Cluster.Faults.On(ApiKey.Fetch).FromClient("two").Times(int.MaxValue).DropConnection();
         Instance two = await StartAsync(Count, "two");
         await UntilAsync(() => two.Status.StandbyLag > Placement.AcceptableLag || two.Status.Partitions.Count > 0);
