@@ -55,6 +55,8 @@ public sealed class ApplyFileTests : IDisposable
     [Theory]
     [InlineData("apiVersion: kafka.jikkou.io/v1\nkind: KafkaTopic", "of Jikkou")]
     [InlineData("meta: {name: a}\nspec: {partitions: 1}", "of topicctl")]
+    [InlineData("apiVersion:\u00A0v1\nkind: KafkaTopic", "Line 1 has a no-break space")]
+    [InlineData("kind: Ｔｏｐｉｃ", "no kind")]
     [InlineData("context: c\nprojects: []", "of JulieOps")]
     [InlineData("topics: {}\nservices: {a: {type: application}}", "of kafka-gitops")]
     [InlineData(Topic + "metadata:\n  name: {{ .Values.name }}", "template")]

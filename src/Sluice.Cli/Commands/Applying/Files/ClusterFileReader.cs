@@ -19,7 +19,7 @@ internal sealed class ClusterFileReader(ReadingNotes notes)
         }
         catch (FileProblemException e)
         {
-            notes.Refuse(e.Problem.Place, OtherTools.RecognizeTemplate(text) ?? e.Message);
+            notes.Refuse(e.Problem.Place, OtherTools.RecognizeTemplate(text) ?? e.Message + FindNoBreakSpace(text));
         }
     }
 
@@ -33,6 +33,11 @@ internal sealed class ClusterFileReader(ReadingNotes notes)
         Quotas = RefuseRepeats(Gather(static part => part.Quotas), static one => $"{one.Name} of {one.Clients}", static one => one.Place),
         Clusters = [.. _parts.SelectMany(static part => part.Clusters).Distinct()],
     };
+
+    /// <summary>Nobody can see one, and the parser only stumbles over it in a later line.</summary>
+    private static string FindNoBreakSpace(string text) => text.IndexOf('\u00A0', StringComparison.Ordinal) is >= 0 and int index
+        ? $" Line {text.AsSpan(0, index).Count('\n') + 1} has a no-break space, which may be the cause."
+        : "";
 
     private void AddDocument(YamlValue root)
     {

@@ -29,11 +29,12 @@ internal static partial class OtherTools
         if (root["meta"] is not null && root["spec"] is not null) return "topicctl";
 
         bool isTopology = root["context"] is not null && root["projects"] is not null;
-        if (isTopology || HasEntryWith(root["plans"], "alias") || HasEntryWith(root["roles"], "acls")) return "JulieOps";
+        bool hasRoles = HasEntryWith(root["roles"]?["rules"] ?? root["roles"], "acls");
+        if (isTopology || HasEntryWith(root["plans"], "alias") || hasRoles) return "JulieOps";
 
         // A file of kafka-gitops that has only topics is one in Sluice's format too.
         bool hasOwners = HasEntryWith(root["services"], "type") || HasEntryWith(root["users"], "roles", "principal");
-        bool hasAcls = (root["customServiceAcls"] ?? root["customUserAcls"]) is not null;
+        bool hasAcls = (root["customServiceAcls"] ?? root["customUserAcls"] ?? root["aclPlans"]) is not null;
         bool hasOptions = root["settings"]?.Entries?.Keys.Any(static key => key is "ccloud" or "files" or "topics" or "services") == true;
         if (hasOwners || hasAcls || hasOptions) return "kafka-gitops";
         return null;

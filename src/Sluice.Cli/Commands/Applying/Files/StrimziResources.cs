@@ -60,7 +60,8 @@ internal sealed class StrimziResources(ReadingNotes notes)
     private void LeaveOut(YamlValue resource, string kind)
     {
         Sections mayList = FindWhatItMayList(kind);
-        if (mayList == Sections.All && HumanText.Suggest(kind, Kinds) is [_, ..] question)
+        string question = mayList == Sections.All ? HumanText.Suggest(kind, Kinds) : "";
+        if (question.Length > 0 || !kind.All(char.IsAsciiLetterOrDigit))
             throw resource.Require("kind").Refuse($"There is no kind {kind}.{question}");
 
         string name = resource["metadata"]?["name"]?.Text is { } known ? $" \"{known}\"" : "";
