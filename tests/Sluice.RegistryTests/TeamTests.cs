@@ -120,6 +120,18 @@ public sealed class TeamTests
             .Select(line => Regex.Replace(line, "^The user | at this process has changed| in the schema registry", "")));
     }
 
+    [Fact]
+    public async Task One_of_200_groups_in_a_token_gives_the_rights_on_its_subjects()
+    {
+        string[] groups = [.. Enumerable.Range(0, 200).Select(static i => $"00000000-0000-4000-8000-{i:D12}")];
+        await using TestCluster cluster = await StartAsync(On("orders", "", AclOperation.All) with { Principal = $"Group:{groups[0]}" });
+        await using var node = new RegistryNode(cluster, hasUsers: true);
+        node.Headers["Authorization"] = $"Bearer {Token("ann", 600, groups)}";
+        Assert.Equal(("1", "40301"), (await RegisterAsync(node, "orders-value"), await RegisterAsync(node, "payments-value")));
+        node.Headers["Authorization"] = $"Bearer {Token("ann", 600, groups[1..])}";
+        Assert.Equal("40301", await node.AskAsync("DELETE /subjects/orders-value"));
+    }
+
     private static Acl On(string topic, string user, AclOperation operation) =>
         new($"User:{user}", operation, AclResourceType.Topic, topic);
 
@@ -131,9 +143,11 @@ public sealed class TeamTests
     private static Task<string> RegisterAsync(RegistryNode node, string subject, string record = "Plain") =>
         node.AskAsync($"POST /subjects/{subject}/versions", Record(record));
 
-    private static string Token(string user, int lifeSeconds)
+    private static string Token(string user, int lifeSeconds, params string[] groups)
     {
-        string[] parts = ["{'alg':'none'}", $"{{'sub':'{user}','exp':{DateTimeOffset.UtcNow.ToUnixTimeSeconds() + lifeSeconds}}}", ""];
+        long end = DateTimeOffset.UtcNow.ToUnixTimeSeconds() + lifeSeconds;
+        string list = string.Join(',', groups.Select(static group => $"'{group}'"));
+        string[] parts = ["{'alg':'none'}", $"{{'sub':'{user}','exp':{end},'groups':[{list}]}}", ""];
         return string.Join('.', parts.Select(part => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(Json(part)))));
     }
 
@@ -144,6 +158,7 @@ public sealed class TeamTests
             options.User("team", "p").User("app", "p");
             (options.UseAuthorizer, options.SaslMechanisms) = (true, [SaslMechanism.Plain, SaslMechanism.OAuthBearer]);
             options.BrokerConfig["connection.failed.authentication.delay.ms"] = "0";
+            options.BrokerConfig["sluice.sasl.oauthbearer.groups.claim.name"] = "groups";
         });
         await using KafkaClient admin = cluster.CreateClient();
         await admin.Admin.CreateAclsAsync(acls);

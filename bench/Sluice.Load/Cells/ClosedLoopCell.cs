@@ -39,12 +39,21 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     /// <summary>True if the topic demands a schema. It needs <see cref="RecordBytes"/>.</summary>
     public bool HasSchema { get; init; }
 
+    /// <summary>If this is set, ACLs are checked, and the token has so many groups. It needs <see cref="HasTls"/>.</summary>
+    public int? TokenGroups { get; init; }
+
     public override bool Includes(ServerKind kind) =>
-        HasSchema ? kind == ServerKind.Sluice : kind != ServerKind.Floor || !(IsFlushed || HasTls);
+        HasSchema || TokenGroups is not null ? kind == ServerKind.Sluice : kind != ServerKind.Floor || !(IsFlushed || HasTls);
 
     public override bool IsPaced => Rate > 0;
 
-    public override string Mode => IsFlushed ? FlushMode : HasTls ? "tls" : base.Mode;
+    public override string Mode => this switch
+    {
+        { IsFlushed: true } => FlushMode,
+        { TokenGroups: not null } => "token",
+        { HasTls: true } => "tls",
+        _ => base.Mode,
+    };
 
     /// <summary>True if the cost is given per 100,000 requests, and false if it is given per GiB.</summary>
     public bool IsPerRequest => Bytes < SmallBytes;
@@ -55,6 +64,7 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     {
         (true, ServerKind.Sluice) => ["sluice.log.flush.before.ack=true"],
         (true, ServerKind.Kafka) => ["log.flush.interval.messages=1"],
+        _ when TokenGroups is not null => TokenLogins.Settings,
         _ => HasTls ? SecureListener.Settings(hasLogins: false) : [],
     };
 

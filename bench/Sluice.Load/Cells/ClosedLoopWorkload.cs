@@ -38,8 +38,10 @@ internal sealed class ClosedLoopWorkload : IWorkload
         _fetchFrames = cell.IsCold ? cell.Requests / cell.Connections : (int)Math.Clamp(RingBytes / cell.Bytes, 1, MostFetchFrames);
         // Kafka opens its listeners one after the other. When it has created a topic, all are open.
         if (cell.HasTls) _topic = new Topic(server, place, 1);
+        byte[][]? login = cell.TokenGroups is { } groups ? TokenLogins.Prepare(server, groups) : null;
         _loop = new LoadLoop(
-            number => cell.HasTls ? server.Node.SecureEndpoint : server.LeaderOf(number % cell.Partitions), cell.Connections, cell.Depth);
+            number => cell.HasTls ? server.Node.SecureEndpoint with { Login = login } : server.LeaderOf(number % cell.Partitions),
+            cell.Connections, cell.Depth);
         if (cell.IsFetch) RenewTopic();
     }
 

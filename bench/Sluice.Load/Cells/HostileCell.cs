@@ -110,7 +110,7 @@ internal sealed record HostileCell(string Name, int Connections, int Addresses, 
         private QuietClient LogIn()
         {
             byte[] frame = Requests.Produce(TopicName, 0, Requests.Batch(1024, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
-            Endpoint endpoint = server.Node.SecureEndpoint with { HasLogins = true };
+            Endpoint endpoint = server.Node.SecureEndpoint with { Login = SecureListener.PlainLogin() };
             return new QuietClient(endpoint, FrameRing.Repeat(frame, 1, ResponseCheck.ForProduce(TopicName)));
         }
     }

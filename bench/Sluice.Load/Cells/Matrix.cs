@@ -71,6 +71,8 @@ internal static class Matrix
         new FairnessCell("fairness-offsets", FloodKind.ListOffsets, 64),
         new FairnessCell("fairness-storm", FloodKind.Storm, 32),
         // Java encrypts slowly until it has compiled that code, so the warm-up has a least number of requests.
+        new ClosedLoopCell("token-groups-0", false, 1024, 8, 5, 100_000) { HasTls = true, TokenGroups = 0 },
+        new ClosedLoopCell("token-groups-200", false, 1024, 8, 5, 100_000) { HasTls = true, TokenGroups = 200 },
         new ClosedLoopCell("tls-produce-1k-8", false, 1024, 8, 5, 40_000) { HasTls = true, WarmRequests = 200_000 },
         new ClosedLoopCell("tls-produce-1k-1", false, 1024, 1, 1, 10_000) { HasTls = true },
         new ClosedLoopCell("tls-produce-1m", false, 1_000_000, 4, 2, 500) { HasTls = true, WarmRequests = 500 },

@@ -151,7 +151,8 @@ internal sealed class HostileCrowd(int port, int addresses, bool variesHellos)
                 }
                 break;
             case Kind.WrongPassword:
-                if (await SecureListener.LogInAsync(stream, "wrong")) throw new InvalidOperationException("a wrong password was accepted");
+                if (await SecureListener.LogInAsync(stream, SecureListener.PlainLogin("wrong")))
+                    throw new InvalidOperationException("a wrong password was accepted");
                 Interlocked.Increment(ref _refusals);
                 break;
         }

@@ -14,16 +14,16 @@ internal sealed class TlsConnection : IConnection
     private const int StallSeconds = 60;
 
     private readonly IConnection _inner;
-    private readonly bool _logsIn;
+    private readonly byte[][]? _login;
     private readonly PolledStream _stream;
     private readonly SslStream _tls;
     private readonly byte[] _plain = new byte[16 << 10];
     private Task<int>? _read;
     private int _encryptedBytes;
 
-    public TlsConnection(IConnection inner, bool logsIn)
+    public TlsConnection(IConnection inner, byte[][]? login)
     {
-        (_inner, _logsIn, _stream) = (inner, logsIn, new PolledStream(inner));
+        (_inner, _login, _stream) = (inner, login, new PolledStream(inner));
         _tls = new SslStream(_stream);
     }
 
@@ -87,6 +87,6 @@ internal sealed class TlsConnection : IConnection
     private async Task OpenAsync()
     {
         await _tls.AuthenticateAsClientAsync(SecureListener.CreateClientOptions());
-        if (_logsIn && !await SecureListener.LogInAsync(_tls, SecureListener.Password)) throw new IOException("the login was refused");
+        if (_login is not null && !await SecureListener.LogInAsync(_tls, _login)) throw new IOException("the login was refused");
     }
 }

@@ -8,8 +8,9 @@ internal readonly record struct Endpoint(string Host, int Port, bool IsFloor)
 {
     public bool HasTls { get; init; }
 
-    public bool HasLogins { get; init; }
+    /// <summary>The requests with which each connection logs in, or null.</summary>
+    public byte[][]? Login { get; init; }
 
     public IConnection Connect(ITransport transport) =>
-        HasTls ? new TlsConnection(transport.Connect(Host, Port), HasLogins) : transport.Connect(Host, Port);
+        HasTls ? new TlsConnection(transport.Connect(Host, Port), Login) : transport.Connect(Host, Port);
 }

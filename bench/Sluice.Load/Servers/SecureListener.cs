@@ -21,12 +21,12 @@ internal static class SecureListener
     /// <summary>The settings with which the nodes use this listener among themselves too. It must have logins.</summary>
     public static string[] BetweenNodes => [$"inter.broker.listener.name={Name}", "sasl.mechanism.inter.broker.protocol=PLAIN"];
 
-    public static string[] Settings(bool hasLogins)
+    public static string[] Settings(bool hasLogins, string mechanisms = "PLAIN")
     {
         string[] tls = [.. Authority.ToSettings(Authority.IssueNode("CN=node", "127.0.0.1")).Select(pair => $"{pair.Key}={pair.Value}")];
         return !hasLogins ? [$"{ProtocolMap}SSL", .. tls] :
         [
-            $"{ProtocolMap}SASL_SSL", .. tls, "sasl.enabled.mechanisms=PLAIN",
+            $"{ProtocolMap}SASL_SSL", .. tls, $"sasl.enabled.mechanisms={mechanisms}",
             "listener.name.secure.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required"
                 + $" username={NodeUser} password={Password} user_{NodeUser}={Password} user_{User}={Password};",
         ];
@@ -54,11 +54,13 @@ internal static class SecureListener
         RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate?.Subject == "CN=node",
     };
 
-    /// <summary>Returns true if the password is accepted.</summary>
-    public static async Task<bool> LogInAsync(Stream stream, string password)
+    public static byte[][] PlainLogin(string password = Password) => Requests.Login("PLAIN", $"\0{User}\0{password}");
+
+    /// <summary>Returns true if the login is accepted.</summary>
+    public static async Task<bool> LogInAsync(Stream stream, byte[][] login)
     {
         byte[] response = [];
-        foreach (byte[] request in Requests.PlainLogin(User, password))
+        foreach (byte[] request in login)
         {
             await stream.WriteAsync(request);
             await stream.ReadExactlyAsync(response = new byte[sizeof(int)]);

@@ -80,14 +80,15 @@ internal static class MetadataChanges
     }
 
     /// <summary>Allows a user an operation on all resources whose names have a prefix.</summary>
-    public static void Allow(this AdminConnection admin, string user, AclOperation operation, AclResourceType type, string prefix)
+    public static void Allow(
+        this AdminConnection admin, string user, AclOperation operation, AclResourceType type, string prefix, string principalType = "User")
     {
         var acl = new CreateAclsRequestCreation
         {
             ResourceType = (sbyte)type,
             ResourceName = prefix,
             ResourcePatternType = (sbyte)AclPatternType.Prefixed,
-            Principal = $"User:{user}",
+            Principal = $"{principalType}:{user}",
             Host = "*",
             Operation = (sbyte)operation,
             PermissionType = (sbyte)AclPermissionType.Allow,

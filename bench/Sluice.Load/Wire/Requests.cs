@@ -137,10 +137,10 @@ internal static class Requests
     public static byte[] Heartbeat(string group, string member, int generation) =>
         Frame(ApiKey.Heartbeat, 4, new HeartbeatRequest { GroupId = group, MemberId = member, GenerationId = generation });
 
-    public static byte[][] PlainLogin(string user, string password) =>
+    public static byte[][] Login(string mechanism, string message) =>
     [
-        Frame(ApiKey.SaslHandshake, 1, new SaslHandshakeRequest { Mechanism = "PLAIN" }),
-        Frame(ApiKey.SaslAuthenticate, 1, new SaslAuthenticateRequest { AuthBytes = Encoding.UTF8.GetBytes($"\0{user}\0{password}") }),
+        Frame(ApiKey.SaslHandshake, 1, new SaslHandshakeRequest { Mechanism = mechanism }),
+        Frame(ApiKey.SaslAuthenticate, 1, new SaslAuthenticateRequest { AuthBytes = Encoding.UTF8.GetBytes(message) }),
     ];
 
     public static byte[] Frame(ApiKey key, short version, IMessage body)

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
+using Sluice.Metadata.Acls;
 using Sluice.Metadata.Configs;
 
 namespace Sluice.ConsoleTests.Core;
@@ -11,8 +12,16 @@ namespace Sluice.ConsoleTests.Core;
 /// <summary>An OpenID Connect provider that makes the mistakes which the real one in the browser's tests doesn't.</summary>
 internal sealed class MemoryOidcProvider(TimeProvider time, string issuer = "https://login.test") : HttpMessageHandler
 {
-    public OidcSettings Settings { get; } =
-        new() { Issuer = issuer, ClientId = "console", UserClaim = "email", UserPrefix = "oidc/", Users = ["*@example.com"], Scopes = [] };
+    public OidcSettings Settings { get; } = new()
+    {
+        Issuer = issuer,
+        ClientId = "console",
+        UserClaim = "email",
+        UserPrefix = "oidc/",
+        Users = ["*@example.com"],
+        Scopes = [],
+        Groups = GroupClaims.Parse("groups")!,
+    };
 
     public JsonObject Claims { get; } = new() { ["iss"] = issuer, ["aud"] = "console", ["sub"] = "1", ["email"] = "ann@example.com" };
 
@@ -26,6 +35,20 @@ internal sealed class MemoryOidcProvider(TimeProvider time, string issuer = "htt
 
     /// <summary>The bodies of the requests for tokens. Each response has another refresh token.</summary>
     public List<string> TokenRequests { get; } = [];
+
+    public string TokenPath { get; init; } = "/token";
+
+    public string[] Scopes { get; init; } = [];
+
+    /// <summary>Adds the claims for the scopes of a login. Returns the error with which its code is refused, or null.</summary>
+    public Func<string[], JsonObject, string?>? Grant { get; init; }
+
+    public void Authorize(string[] scopes, string nonce)
+    {
+        Claims["nonce"] = nonce;
+        string? error = scopes.Except(Scopes).Any() ? "invalid_scope" : Grant?.Invoke(scopes, Claims);
+        if (error is not null) Failure = (400, $$"""{"error":"{{error}}"}""");
+    }
 
     public static ECDsa CreateKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
@@ -45,11 +68,18 @@ internal sealed class MemoryOidcProvider(TimeProvider time, string issuer = "htt
         ECPoint point = PublishedKey.ExportParameters(includePrivateParameters: false).Q;
         var key = new { kty = "EC", crv = "P-256", x = Base64UrlEncoder.Encode(point.X), y = Base64UrlEncoder.Encode(point.Y) };
         string url = Settings.Issuer;
-        object body = request.RequestUri!.AbsolutePath switch
+        object body = request.RequestUri!.Segments[^1] switch
         {
-            "/keys" => new { keys = new[] { key } },
-            "/token" => new { id_token = Issue(), refresh_token = $"rotated{TokenRequests.Count}" },
-            _ => new { issuer = url, authorization_endpoint = url, token_endpoint = $"{url}/token", jwks_uri = $"{url}/keys" },
+            "keys" => new { keys = new[] { key } },
+            "token" => new { id_token = Issue(), refresh_token = $"rotated{TokenRequests.Count}" },
+            _ => new
+            {
+                issuer = url,
+                authorization_endpoint = url,
+                token_endpoint = url + TokenPath,
+                jwks_uri = $"{url}/keys",
+                scopes_supported = Scopes,
+            },
         };
         return new HttpResponseMessage { Content = JsonContent.Create(body) };
     }

@@ -116,6 +116,24 @@ public sealed class SingleSignOnTests : IDisposable
         Assert.Contains("refresh_token=rotated1", _server.TokenRequests[^1], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_renewal_with_other_groups_gives_the_session_new_clients()
+    {
+        OidcGrant grant = await LogInAsync();
+        _clock.Now = grant.Token.Bearer.ExpiresAt.AddSeconds(-1);
+        _server.Claims["groups"] = new JsonArray("devs");
+        var options = new ConsoleOptions { Listeners = [], Client = new() { BootstrapServers = "127.0.0.1:1" }, Time = _clock };
+        await using var store = new SessionStore(options, new ConsoleUsage());
+        var first = new ConsoleUser(options, grant.Token.User, token: grant.Token.Bearer);
+
+        Session session = store.Open(first, grant);
+
+        await Until.TrueAsync(() => session.User != first);
+        Assert.Equal(["devs"], session.User.Groups);
+        Assert.Same(session, store.Find(session.Token));
+        Assert.False(session.CallsEnded.IsCancellationRequested);
+    }
+
     [Theory]
     [InlineData("https://login.test", null, null)]
     [InlineData("https://accounts.google.com", "offline", "consent")]

@@ -15,6 +15,7 @@ export class TestProvider {
   renewals = 0;
   revocations = 0;
   readonly disabled = new Set<string>();
+  readonly groups = new Map<string, string[]>();
   private readonly server = createServer();
 
   async start(consoles: string[]) {
@@ -23,9 +24,11 @@ export class TestProvider {
     const redirect_uris = consoles.map(url => `${url}/oidc/callback`);
     const provider = new Provider(this.issuer, {
       clients: [{ ...client, redirect_uris, grant_types: ["authorization_code", "refresh_token"] }],
-      claims: { email: ["email", "email_verified"] },
+      claims: { email: ["email", "email_verified"], groups: ["groups"] },
       findAccount: (_, id) =>
-        this.disabled.has(id) ? undefined : { accountId: id, claims: () => ({ sub: id, email: id, email_verified: true }) },
+        this.disabled.has(id)
+          ? undefined
+          : { accountId: id, claims: () => ({ sub: id, email: id, email_verified: true, groups: this.groups.get(id) }) },
       pkce: { required: () => true },
       issueRefreshToken: () => true,
       rotateRefreshToken: true,
@@ -61,8 +64,8 @@ export class TestProvider {
     if (accountId === null)
       return response.setHeader("Content-Type", "text/html").end(html('<form><input name="email" aria-label="Email"></form>'));
     const grant = new provider.Grant({ accountId, clientId: client.client_id });
-    grant.addOIDCScope("openid email");
-    grant.addOIDCClaims(["email", "email_verified"]);
+    grant.addOIDCScope("openid email groups");
+    grant.addOIDCClaims(["email", "email_verified", "groups"]);
     await provider.interactionFinished(request, response, { login: { accountId }, consent: { grantId: await grant.save() } });
   }
 }

@@ -4,7 +4,9 @@ test("an ACL is added on a topic's page, checked and removed", async ({ page, no
   await node.api("POST", "topics", { name: "guarded" });
   await page.goto("/topics/guarded/access");
   await page.getByRole("button", { name: "Add ACL" }).press("Enter");
-  await page.keyboard.type("alice");
+  await page.keyboard.type("Group:devs");
+  await expect(page.getByRole("dialog")).toContainText("Group:devs matches nobody, because no broker reads groups");
+  await page.getByLabel("User or group").fill("alice");
   await page.getByLabel("Read", { exact: true }).press("Space");
   await inspect("acl-add");
   await page.keyboard.press("Enter");

@@ -58,6 +58,7 @@ test.beforeAll(async () => {
     "sluice.console.oidc.client.id": client.client_id,
     "sluice.console.oidc.client.secret": client.client_secret,
     "sluice.console.oidc.users": "*@example.com",
+    "sluice.console.oidc.groups.claim": "groups",
   });
   provider.isDown = false;
   proxy.routes.push({ path: "/tools/kafka", port: Number(new URL(node.url).port), strips: false });
@@ -112,6 +113,39 @@ test("below a path, a person follows a link, signs on, does what the ACLs allow,
   await page.getByRole("link", { name: "Log out there too" }).click();
   await button(page, "Yes").click();
   await expect(page.getByText("Logged out at the provider")).toBeVisible();
+});
+
+test("a group gives rights, which the check and the audit log trace to it, until a token lacks it", async ({ page, inspect }) => {
+  const acl = { principal: "Group:devs", permission: "Allow", operation: "All", type: "Topic", pattern: "Literal", host: "*" };
+  const ofCluster = { ...acl, principal: "User:oidc/bob@example.com", type: "Cluster", name: "kafka-cluster" };
+  await postAsAdmin("acls", [{ ...acl, name: "orders" }, { ...acl, name: "drafts" }, ofCluster]);
+  provider.groups.set("Bob@example.com", ["devs", ...Array.from({ length: 199 }, () => crypto.randomUUID())]);
+  const headers = { "X-Sluice": "1" };
+  await page.goto(`${inNode}/schemas`);
+  await signOn(page, "Bob@example.com");
+  await expect(page.getByRole("link", { name: /-value$/ })).toHaveText(["orders-value"]);
+
+  await expect(await page.request.post(`${inNode}/api/v1/topics`, { headers, data: { name: "drafts", partitions: 1 } })).toBeOK();
+  await page.getByRole("link", { name: "Audit log" }).click();
+  await expect(page.getByRole("row", { name: /topic.create drafts/ })).toContainText("through Group:devs");
+  await inspect("audit-group");
+
+  await page.goto(`${inNode}/topics/orders/access`);
+  await button(page, "Check access").click();
+  await page.keyboard.type("oidc/bob@example.com\n");
+  await expect(page.getByRole("dialog")).toContainText("No. No ACL allows it. ACLs for Group:devs were left out");
+  await page.getByLabel("Member of").fill("ops; devs");
+  await page.keyboard.press("Enter");
+  await expect(page.getByRole("dialog")).toContainText("Yes. The ACLs allow it, through Group:devs.");
+  await inspect("acl-check-group");
+
+  // The earlier session is still open, and so are its connections.
+  provider.groups.set("Bob@example.com", ["alumni"]);
+  const { url } = await (await page.request.post(`${inNode}/api/v1/oidc/start`, { headers })).json();
+  await page.goto(url);
+  await page.getByRole("link", { name: "Topics", exact: true }).click();
+  await expect(page.getByText("alumni")).toBeVisible();
+  await inspect("topics-own-groups");
 });
 
 test("the login page says that the provider is down, and that somebody may not log in", async ({ page }) => {

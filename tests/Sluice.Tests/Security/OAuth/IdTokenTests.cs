@@ -1,6 +1,7 @@
 using System.Text;
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Acls;
 using Sluice.Metadata.Configs;
 using Sluice.Security.OAuth;
 using Sluice.Security.Sasl;
@@ -46,6 +47,9 @@ public sealed class IdTokenTests
     [InlineData("", "'email_verified':'false'", "not verified")]
     [InlineData("users=*@example.com", "'email':'ann@notexample.com'", "may not log in")]
     [InlineData("users=ann@example.com", "'email':'joann@example.com'", "may not log in")]
+    [InlineData("groups.claim=groups", "'_claim_names':{'groups':'src1'}", "above 200 groups")]
+    [InlineData("groups.claim=groups", "'hasgroups':true", "above 200 groups")]
+    [InlineData("groups.claim=realm_access", "'realm_access':{'roles':['a']}", "not a name or a list of names")]
     public void A_wrong_token_is_refused_with_its_reason(string setting, string claims, string reason)
     {
         Start(setting);
@@ -53,10 +57,45 @@ public sealed class IdTokenTests
     }
 
     [Theory]
+    [InlineData("", "'groups':['a'],'hasgroups':true", "")]
+    [InlineData("groups", "", "")]
+    [InlineData("groups", "'groups':'CN=a b,DC=c'", "CN=a b,DC=c")]
+    [InlineData("groups, roles", "'groups':['a','개발',7],'roles':['a','b']", "7|a|b|개발")]
+    [InlineData("resource_access.my.app.roles", "'resource_access':{'my':1,'my.app':{'roles':['a']},'wiki':{'roles':['b']}}", "a")]
+    [InlineData("https://example.com/roles", "'https://example.com/roles':['a']", "a")]
+    public void Groups_come_from_the_claims_that_the_setting_lists(string setting, string claims, string groups)
+    {
+        Start($"groups.claim={setting}");
+        UserAliases aliases = FindAliases(claims)!;
+        Assert.Equal(groups, string.Join('|', aliases.GroupNames));
+        Assert.Same(aliases, FindAliases(claims));
+    }
+
+    [Theory]
+    [InlineData(GroupClaims.MaxGroups + 1, 1, "over 1000 groups")]
+    [InlineData(1, GroupClaims.MaxNameLength + 1, "over 500 characters")]
+    public void Groups_have_limits(int count, int length, string reason)
+    {
+        Start("groups.claim=groups");
+        IEnumerable<string> names = Enumerable.Range(0, count).Select(i => $"'{$"{i}".PadLeft(length, 'g')}'");
+        Assert.Contains(reason, LogIn(Issue($"'groups':[{string.Join(',', names)}]")));
+    }
+
+    [Theory]
+    [InlineData("email", "oidc/ann@example.com")]
+    [InlineData("sub", null)]
+    public void The_case_of_an_address_does_not_count_but_that_of_a_subject_does(string claim, string? lower)
+    {
+        Start($"user.claim={claim}");
+        Assert.Equal(lower, FindAliases($"'{claim}':'Ann@example.com'")?.Email?.Name);
+    }
+
+    [Theory]
     [InlineData(null, "cannot be read")]
     [InlineData("[]", "not the discovery document")]
     [InlineData("""{"issuer":"https://login.test/"}""", "Set exactly that")]
     [InlineData("""{"issuer":"https://login.test","jwks_uri":"http://keys.test/"}""", "no jwks_uri with https")]
+    [InlineData("""{"issuer":"https://login.test/{tenantid}/v2.0"}""", "the id of your tenant")]
     public void A_broker_starts_without_its_provider_and_gets_the_keys_later(string? document, string warning)
     {
         _provider.Document = document;
@@ -87,6 +126,7 @@ public sealed class IdTokenTests
     [InlineData("issuer=http://login.test")]
     [InlineData("client.id=")]
     [InlineData("users=*example.com")]
+    [InlineData("groups.claim=$.groups")]
     public void A_wrong_setting_is_named(string setting) =>
         Assert.Equal($"sluice.console.oidc.{setting.Split('=')[0]}", Assert.Throws<FormatException>(() => Start(setting)).Message);
 
@@ -105,6 +145,13 @@ public sealed class IdTokenTests
         listeners.AddIdTokens(_enabled, OidcSettings.Read(config.Find, (name, _) => throw new FormatException(name))!, config, 0);
         listeners.Start(name => _scheduler.Create(new LaneSettings(name), PassiveLaneOwner.Instance, null, static (_, e) => throw e));
         _scheduler.RunFor(1);
+    }
+
+    private UserAliases? FindAliases(string claims)
+    {
+        using ISaslServer server = Assert.Single(_enabled).Mechanism.AcceptLogin();
+        Assert.Empty(server.Evaluate(BearerMessage.Format(Issue(claims), [])));
+        return OAuthMechanism.AliasesOf(server);
     }
 
     /// <summary>Returns the user, or why the token is refused.</summary>

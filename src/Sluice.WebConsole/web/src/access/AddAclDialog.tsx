@@ -1,6 +1,6 @@
-import { useState } from "react";
-import { change, format } from "../lib";
-import { Checkbox, FormDialog, Select, toast } from "../ui";
+import { useEffect, useState } from "react";
+import { change, format, useApi } from "../lib";
+import { Checkbox, FormDialog, Notice, Select, toast } from "../ui";
 import "./access.css";
 import { complete, newSubject, SubjectFields } from "./aclParts";
 import type { Acl, Operations } from "./types";
@@ -10,6 +10,16 @@ const patterns = [
   { value: "Prefixed", label: "Names with this prefix" },
 ];
 
+/** Says why a principal matches nobody. For a group all brokers are asked, so it waits for a pause in the typing. */
+function useWarning(principal: string) {
+  const [name, setName] = useState(principal);
+  useEffect(() => {
+    const timer = setTimeout(() => setName(principal), 300);
+    return () => clearTimeout(timer);
+  }, [principal]);
+  return useApi<{ warning?: string | null }>(name.endsWith(":") ? null : "acls/principal", { name }, 0).data?.warning;
+}
+
 export function AddAclDialog({ topic, operations, onClose }: { topic?: string; operations: Operations; onClose: () => void }) {
   const [subject, setSubject] = useState(newSubject(topic));
   const [permission, setPermission] = useState("Allow");
@@ -17,6 +27,7 @@ export function AddAclDialog({ topic, operations, onClose }: { topic?: string; o
   const [chosen, setChosen] = useState<Record<string, boolean>>({});
   const offered = operations[subject.type];
   const hasName = subject.type !== "Cluster";
+  const warning = useWarning(complete(subject).principal);
 
   async function add() {
     const common = { ...complete(subject), permission, pattern: hasName ? pattern : "Literal" };
@@ -28,6 +39,7 @@ export function AddAclDialog({ topic, operations, onClose }: { topic?: string; o
   return (
     <FormDialog title="Add an ACL" submit="Add" onSubmit={add} onClose={onClose}>
       <SubjectFields value={subject} onChange={setSubject} operations={operations} />
+      {warning && <Notice tone="warn">{warning}</Notice>}
       <div className="field-row">
         <Select label="Permission" options={["Allow", "Deny"]} value={permission} onChange={setPermission} />
         {hasName && <Select label="Applies to" options={patterns} value={pattern} onChange={setPattern} />}

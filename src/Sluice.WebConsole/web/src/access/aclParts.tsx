@@ -26,9 +26,14 @@ export type Subject = Pick<Acl, "principal" | "type" | "name" | "host">;
 
 export const newSubject = (topic = ""): Subject => ({ principal: "", type: "Topic", name: topic, host: "" });
 
+function toPrincipal(text: string) {
+  if (/^group:/i.test(text)) return `Group:${text.slice("Group:".length).trim()}`;
+  return `User:${text.replace(/^User:/, "")}`;
+}
+
 export function complete({ principal, type, name, host }: Subject): Subject {
   return {
-    principal: `User:${principal.trim().replace(/^User:/, "")}`,
+    principal: toPrincipal(principal.trim()),
     type,
     name: type === "Cluster" ? "kafka-cluster" : name,
     host: host.trim() || "*",
@@ -48,7 +53,7 @@ export function SubjectFields({
   return (
     <>
       <div className="field-row">
-        <TextField label="User" required {...bind("principal")} />
+        <TextField label="User or group" placeholder="alice, or Group:devs" required {...bind("principal")} />
         <TextField label="From IP address or range" placeholder="Anywhere, or 10.0.0.0/8" {...bind("host")} />
       </div>
       <div className="field-row">

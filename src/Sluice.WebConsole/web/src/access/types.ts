@@ -21,6 +21,7 @@ export interface CheckResult {
   reason: string;
   deciding: Acl[];
   dependsOnHost: boolean;
+  caveat?: string | null;
 }
 
 export interface User {

@@ -15,6 +15,7 @@ interface Entry {
   id: string;
   time: string;
   user: string;
+  grantedBy: string[];
   address: string;
   clientId: string;
   action: string;
@@ -32,7 +33,15 @@ const refreshMs = 10_000;
 
 const columns: Column<Entry>[] = [
   { title: "Time", cell: row => format.time(Date.parse(row.time)) },
-  { title: "User", cell: row => row.user },
+  {
+    title: "User",
+    cell: row => (
+      <>
+        {row.user}
+        {row.grantedBy.length > 0 && <div className="muted">through {row.grantedBy.join(", ")}</div>}
+      </>
+    ),
+  },
   {
     title: "From",
     cell: row => (

@@ -8,6 +8,8 @@ export interface Session {
   /** The user has come by single sign-on. */
   byOidc: boolean;
   user?: string | null;
+  /** Those in the person's token, if a claim is read for them. */
+  groups?: string[] | null;
   readOnly: boolean;
   version: string;
 }

@@ -32,15 +32,26 @@ interface EmptyProps {
 
 /** Stands where there is nothing to show, and says how to get something there. */
 export function Empty({ title, cli, filteredByAcls, action, children }: EmptyProps) {
-  const { login, user, byOidc } = useSession();
+  const { login, user, byOidc, groups } = useSession();
   return (
     <div className="empty">
       <strong>{title}</strong>
       {filteredByAcls && (login === "sasl" || byOidc) && <p>Some may be hidden: you see only what the ACLs allow {user} to describe.</p>}
+      {filteredByAcls && groups && <OwnGroups groups={groups} />}
       {children && <div className="muted">{children}</div>}
       {cli && <Command text={cli} />}
       {action}
     </div>
+  );
+}
+
+function OwnGroups({ groups }: { groups: string[] }) {
+  if (groups.length === 0) return <p>Your token has no groups.</p>;
+  return (
+    <details open={groups.length <= 5}>
+      <summary>The groups in your token</summary>
+      <span className="mono">{groups.join("; ")}</span>
+    </details>
   );
 }
 
