@@ -120,7 +120,7 @@ test("a group gives rights, which the check and the audit log trace to it, until
   const ofCluster = { ...acl, principal: "User:oidc/bob@example.com", type: "Cluster", name: "kafka-cluster" };
   await postAsAdmin("acls", [{ ...acl, name: "orders" }, { ...acl, name: "drafts" }, ofCluster]);
   provider.groups.set("Bob@example.com", ["devs", ...Array.from({ length: 199 }, () => crypto.randomUUID())]);
-  const headers = { "X-Sluice": "1" };
+  const headers = { "X-Sluice": "1", Origin: proxy.origin };
   await page.goto(`${inNode}/schemas`);
   await signOn(page, "Bob@example.com");
   await expect(page.getByRole("link", { name: /-value$/ })).toHaveText(["orders-value"]);
