@@ -63,6 +63,8 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     [InlineData("land,2023,2024\nfr,1,2", "", """{"land":"fr","2023":"1","2024":"2"}""")]
     [InlineData("land,7\nfr,1", "--header-line 1", """{"land":"fr","7":"1"}""")]
     [InlineData("Report\n\na;b\n1;2", "--header-line 3", """{"a":"1","b":"2"}""")]
+    [InlineData("Report\nof May\na;b\n1;2", "--header-line 3", """{"a":"1","b":"2"}""")]
+    [InlineData("Report,\nof May,\na,b\n1,2", "--header-line 3", """{"a":"1","b":"2"}""")]
     [InlineData("2019,2020\n2001,2005", "--columns a,b", """{"a":"2019","b":"2020"} {"a":"2001","b":"2005"}""")]
     [InlineData("a@b.de\nc@d.de\na@b.de", "--columns m", """{"m":"a@b.de"} {"m":"c@d.de"} {"m":"a@b.de"}""")]
     [InlineData(",a\n0,x", "--columns i,a --header-line 1", """{"i":"0","a":"x"}""")]

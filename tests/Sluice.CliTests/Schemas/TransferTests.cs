@@ -87,6 +87,9 @@ public sealed class TransferTests(SchemaCluster sluice, TransferTests.OtherClust
         }
         Assert.Equal("1\n", Far.Run($"schema versions {topic}-bill -o name").Out);
         string withoutDefinitions = sluice.Run($"topic export {topic}").Out.Split('\n')[1];
+
+        // Depending on the tests before this one, both registries can have given the schema the same id.
+        withoutDefinitions = withoutDefinitions.Replace("\"id:", "\"id:900", StringComparison.Ordinal);
         string stranger = await Far.Cluster.NewTopicAsync();
         Assert.Contains("doesn't have it", Far.Run($"topic import {stranger}", withoutDefinitions, ExitCode.Failed).Error);
     }
