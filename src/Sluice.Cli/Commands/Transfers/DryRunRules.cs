@@ -63,7 +63,7 @@ internal sealed class DryRunRules(TopicDescription topic, Func<string, string?> 
         return batch.Build().Length;
     }
 
-    private void CheckSchema(ReadOnlyMemory<byte>? field, Headers? headers, FieldNames names)
+    private static void CheckSchema(ReadOnlyMemory<byte>? field, Headers? headers, FieldNames names)
     {
         if (field is not { } bytes || FieldFrames.NamesSchema(bytes.Span, headers, names)) return;
         throw new FormatException($"Its {names.Content} has no schema, which confluent.{names.Content}.schema.validation demands.\n"
