@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Checkpoints;
@@ -35,7 +34,7 @@ internal readonly record struct ExpectedRecords(long EndOffset, bool IsLogNew, b
             bool hasLost = end < found.EndOffset || (found.IsLogNew && end == 0);
             return hasLost && !log.Directory.Space.IsUsedUp ? found.Store(log, leaderEpoch) : found;
         }
-        catch (Exception failure) when (failure is DiskException or CheckpointFormatException)
+        catch (DiskException)
         {
             return found; // This process knows it anyway. Whoever needs the disk reports what is wrong with it.
         }
@@ -58,18 +57,16 @@ internal readonly record struct ExpectedRecords(long EndOffset, bool IsLogNew, b
 
     private static ExpectedRecords? Read(PartitionLog log, int leaderEpoch)
     {
-        byte[] text = AtomicFile.Read(log.Directory.Disk, PathIn(log), AtomicFile.MaxSmallBytes) ?? [];
-        return Encoding.ASCII.GetString(text).Split(' ') is [var first, var second, var isNew and ("0" or "1")]
-            && int.TryParse(first, CultureInfo.InvariantCulture, out int epoch) && epoch == leaderEpoch
-            && long.TryParse(second, CultureInfo.InvariantCulture, out long end)
-            ? new ExpectedRecords(end, isNew == "1", IsStored: true)
+        string text = NumberLine.ReadFile(log.Directory.Disk, PathIn(log), AtomicFile.MaxSmallBytes);
+        return NumberLine.Parse(text) is [var epoch, var end, var isNew and (0 or 1)] && epoch == leaderEpoch
+            ? new ExpectedRecords(end, isNew == 1, IsStored: true)
             : null;
     }
 
     /// <summary>Does not flush, because a new disk has thousands of such logs, and their folders are not flushed either.</summary>
     private ExpectedRecords Store(PartitionLog log, int leaderEpoch)
     {
-        string text = string.Create(CultureInfo.InvariantCulture, $"{leaderEpoch} {EndOffset} {(IsLogNew ? 1 : 0)}");
+        string text = NumberLine.Format(leaderEpoch, EndOffset, IsLogNew ? 1 : 0);
         log.Directory.Disk.DeleteFile(PathIn(log));
         using IDiskFile file = log.Directory.Disk.Open(PathIn(log), DiskOpenMode.CreateNew);
         file.WriteAt(0, Encoding.ASCII.GetBytes(text));

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-using Sluice.Base;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
@@ -30,12 +27,15 @@ internal static class LeftoversFile
         long knownTo = 0;
         foreach (string line in listing.Any(static entry => entry.Name == Name) ? ReadLines(state) : [])
         {
-            switch (ParseNumbers(line))
+            long[] numbers = NumberLine.Parse(line);
+            if (numbers.Any(long.IsNegative)) continue;
+            switch (numbers)
             {
                 case [0, var offset, var tombstonesMs, var markersMs, var retentionMs, (0 or 1) and var awaits]:
                     state.Leftovers = new Leftovers(offset, tombstonesMs, markersMs, retentionMs, AwaitsProducers: awaits == 1);
                     break;
-                case [1, var offset, var end, <= int.MaxValue and var epoch, var sum] when sum == SumOf(line[..line.LastIndexOf(' ')]):
+                case [1, var offset, var end, <= int.MaxValue and var epoch, var sum]
+                    when sum == NumberLine.SumOf(line[..line.LastIndexOf(' ')]):
                     (knownTo, state.Removals) = (offset, new RemovalMark(end, (int)epoch - 1));
                     break;
             }
@@ -98,8 +98,7 @@ internal static class LeftoversFile
     /// <summary>Writer: writes the file into the folder that the log is being moved to.</summary>
     public static void CopyTo(LogState state, IDisk disk, string folder)
     {
-        if (state.Settings.IsCompact || state.Removals.EndOffset > 0)
-            AtomicFile.Write(disk, $"{folder}/{Name}", Encoding.ASCII.GetBytes(Format(state)));
+        if (state.Settings.IsCompact || state.Removals.EndOffset > 0) NumberLine.WriteFile(disk, $"{folder}/{Name}", Format(state));
     }
 
     private static void RaiseMark(LogState state, long endOffset)
@@ -128,7 +127,7 @@ internal static class LeftoversFile
         string? written = null;
         while (Format(state) is var text && text != written)
         {
-            AtomicFile.Write(state.Directory.Disk, $"{state.Path}/{Name}", Encoding.ASCII.GetBytes(text), stage);
+            NumberLine.WriteFile(state.Directory.Disk, $"{state.Path}/{Name}", text, stage);
             written = text;
         }
     }
@@ -140,37 +139,14 @@ internal static class LeftoversFile
         using (state.Lock.EnterScope())
         {
             left = state.Leftovers;
-            mark = Join(1, state.CleanerOffset, state.Removals.EndOffset, state.Removals.Epoch + 1L);
+            mark = NumberLine.Format(1, state.CleanerOffset, state.Removals.EndOffset, state.Removals.Epoch + 1L);
         }
 
-        string first = left.CleanerOffset < 0
-            ? ""
-            : Join(0, left.CleanerOffset, left.TombstonesMs, left.MarkersMs, left.RetentionMs, left.AwaitsProducers ? 1 : 0) + "\n";
-        return $"{first}{mark} {Join(SumOf(mark))}\n";
+        long[] leftovers = [0, left.CleanerOffset, left.TombstonesMs, left.MarkersMs, left.RetentionMs, left.AwaitsProducers ? 1 : 0];
+        string first = left.CleanerOffset < 0 ? "" : NumberLine.Format(leftovers) + "\n";
+        return $"{first}{mark} {NumberLine.Format(NumberLine.SumOf(mark))}\n";
     }
 
-    private static string Join(params long[] numbers) =>
-        string.Join(' ', numbers.Select(static number => number.ToString(CultureInfo.InvariantCulture)));
-
-    private static long SumOf(string text) => Crc32C.Compute(Encoding.ASCII.GetBytes(text));
-
-    private static string[] ReadLines(LogState state)
-    {
-        try
-        {
-            byte[] bytes = AtomicFile.Read(state.Directory.Disk, $"{state.Path}/{Name}", AtomicFile.MaxSmallBytes) ?? [];
-            return Encoding.ASCII.GetString(bytes).Split('\n', 3);
-        }
-        catch (CheckpointFormatException)
-        {
-            return [];
-        }
-    }
-
-    /// <summary>Returns no numbers if a field is none, or is negative.</summary>
-    private static long[] ParseNumbers(string line)
-    {
-        long[] numbers = Array.ConvertAll(line.Split(' ', 7), static field => TextCheckpoint.TryNumber(field, out long one) ? one : -1);
-        return numbers.Min() < 0 ? [] : numbers;
-    }
+    private static string[] ReadLines(LogState state) =>
+        NumberLine.ReadFile(state.Directory.Disk, $"{state.Path}/{Name}", AtomicFile.MaxSmallBytes).Split('\n', 3);
 }

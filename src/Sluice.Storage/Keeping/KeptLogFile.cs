@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-using Sluice.Base;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
@@ -57,19 +54,8 @@ internal sealed record KeptLogFile
     }
 
     /// <summary>Returns null if the file is missing or corrupt.</summary>
-    public static KeptLogFile? Read(IDisk disk, string folder)
-    {
-        try
-        {
-            string[] parts = Encoding.ASCII.GetString(AtomicFile.Read(disk, $"{folder}/{Name}") ?? []).Split(' ', 2);
-            if (parts is not [var sum, var rest] || sum != SumOf(rest)) return null;
-            return Parse(Array.ConvertAll(rest.Split(' '), static text => long.Parse(text, CultureInfo.InvariantCulture)));
-        }
-        catch (Exception failure) when (failure is CheckpointFormatException or FormatException or OverflowException)
-        {
-            return null;
-        }
-    }
+    public static KeptLogFile? Read(IDisk disk, string folder) =>
+        Parse(NumberLine.ParseAfterSum(NumberLine.ReadFile(disk, $"{folder}/{Name}")));
 
     public KeptLogFile Seal(int intactInEpoch) => this with { IsSealed = true, IntactInEpoch = intactInEpoch, RecoveryPoint = EndOffset };
 
@@ -88,11 +74,8 @@ internal sealed record KeptLogFile
         List<long> numbers =
             [LogStartOffset, RecoveryPoint, HighWatermark, CleanerOffset, IsSealed ? 1 : 0, IntactInEpoch, LastEpoch, EndOffset, Bytes];
         foreach ((long producerId, short epoch, long firstOffset) in OpenTransactions) numbers.AddRange([producerId, epoch, firstOffset]);
-        string text = string.Join(' ', numbers.Select(static number => number.ToString(CultureInfo.InvariantCulture))) + "\n";
-        AtomicFile.Write(disk, $"{folder}/{Name}", Encoding.ASCII.GetBytes($"{SumOf(text)} {text}"));
+        NumberLine.WriteFile(disk, $"{folder}/{Name}", NumberLine.PrependSum(NumberLine.Format(numbers) + "\n"));
     }
-
-    private static string SumOf(string text) => Crc32C.Compute(Encoding.ASCII.GetBytes(text)).ToString(CultureInfo.InvariantCulture);
 
     private static KeptLogFile? Parse(long[] numbers)
     {

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-using Sluice.Base;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
@@ -46,7 +43,7 @@ public sealed class LocalStartFile
         WriteGuard(disk, state.Path);
 
         // If the file is damaged or lost, it is still known that the log may begin earlier.
-        LocalStartFile file = Parse(AtomicFile.Read(disk, $"{state.Path}/{Name}") ?? []) ?? new LocalStartFile(0, 0, []);
+        LocalStartFile file = Parse(NumberLine.ReadFile(disk, $"{state.Path}/{Name}")) ?? new LocalStartFile(0, 0, []);
         DiskEntry[] old = [.. listing.Where(one => SegmentFiles.TryParseOffset(one.Name, out long offset) && offset < file.LocalStart)];
         if (!Array.Exists(old, IsLog)) return file;
         if (!listing.Except(old).Any(IsLog))
@@ -131,8 +128,7 @@ public sealed class LocalStartFile
     internal void Write(IDisk disk, string folder)
     {
         long[] numbers = [0, _logStart, LocalStart, .. _epochs.SelectMany(static one => new[] { one.Epoch, one.StartOffset })];
-        string text = string.Join(' ', numbers.Select(static number => number.ToString(CultureInfo.InvariantCulture)));
-        AtomicFile.Write(disk, $"{folder}/{Name}", Encoding.ASCII.GetBytes($"{ChecksumOf(text)} {text}\n"));
+        NumberLine.WriteFile(disk, $"{folder}/{Name}", NumberLine.PrependSum(NumberLine.Format(numbers)) + "\n");
         WriteGuard(disk, folder);
     }
 
@@ -143,12 +139,9 @@ public sealed class LocalStartFile
         disk.SyncDirectory(folder);
     }
 
-    private static string ChecksumOf(string text) => Crc32C.Compute(Encoding.ASCII.GetBytes(text)).ToString(CultureInfo.InvariantCulture);
-
-    private static LocalStartFile? Parse(byte[] bytes)
+    private static LocalStartFile? Parse(string text)
     {
-        if (Encoding.ASCII.GetString(bytes).TrimEnd().Split(' ', 2) is not [var sum, var text] || sum != ChecksumOf(text)) return null;
-        long[] numbers = [.. text.Split(' ').Select(static field => TextCheckpoint.TryNumber(field, out long number) ? number : -1)];
+        long[] numbers = NumberLine.ParseAfterSum(text.TrimEnd());
         if (numbers is not [0, >= 0 and var logStart, >= 0 and <= LogState.MaxOffset and var localStart, .. var epochs]) return null;
         return new LocalStartFile(logStart, localStart, [.. epochs.Chunk(2).Select(static pair => new EpochEntry((int)pair[0], pair[^1]))]);
     }

@@ -21,6 +21,9 @@ public sealed class ReferenceTests
     public void The_page_of_the_stop_is_up_to_date() => Compare("stop", StopPage.Write());
 
     [Fact]
+    public void The_page_of_files_is_up_to_date() => Compare("files", FilesPage.Write());
+
+    [Fact]
     public void The_page_of_metrics_is_up_to_date()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Some metrics of the process exist only on Linux.");

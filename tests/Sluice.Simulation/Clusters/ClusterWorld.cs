@@ -74,7 +74,7 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
         foreach (SteppedMember member in Cluster.Members)
         {
             DiskFaultPlan disk = Disks[member.Id - 1];
-            if (disk.UseUnderLock is { } use) throw new ViolationException("disk-under-lock", use);
+            if (disk.Violation is { } violation) throw violation;
             HasBadDisk |= disk.HasFailed;
             bool isExcused = disk.HasFailed && member.Failure is DiskException or LogDirectoryException;
             isExcused |= LivesWithDamagedMetadata.Contains((member.Id, member.Life))

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Simulation.Checkers;
 using Sluice.Simulation.Runs;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
@@ -27,10 +28,10 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
     public MemoryDisk? Image { get; private set; }
 
     /// <summary>
-    /// The first disk operation of a thread that held a leaf lock, with its stack trace; null if there was none. Reading is allowed,
+    /// The first use of a file that the catalogue lacks, or of the disk by a thread that held a leaf lock. Reading is allowed there,
     /// because a fetch reads under the lock what it knows to be in memory. It can't know what a running machine evicts meanwhile.
     /// </summary>
-    public string? UseUnderLock { get; private set; }
+    public ViolationException? Violation { get; private set; }
 
     /// <summary>Any operation failed since <see cref="Repair"/>.</summary>
     public bool HasFailed { get; private set; }
@@ -106,7 +107,9 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
     private DiskFault Decide(in DiskOperation operation, bool isAllowedUnderLock)
     {
         bool isForbidden = forbidsUseUnderLocks && !isAllowedUnderLock && LeafLock.IsAnyHeldByCurrentThread;
-        if (isForbidden) UseUnderLock ??= $"{operation.Kind} of {operation.Path}\n{Environment.StackTrace}";
+        if (isForbidden) Violation ??= new("disk-under-lock", $"{operation.Kind} of {operation.Path}\n{Environment.StackTrace}");
+        if (operation.Kind == DiskOperationKind.Open && !ListedFiles.Contains(operation.Path))
+            Violation ??= new("unlisted-file", $"DataFiles lacks {operation.Path}\n{Environment.StackTrace}");
         if (_takeImage is not null && Image is null && --_operationsLeft <= 0) Image = _takeImage();
         bool isFull = _fullPath is not null && operation.Path.StartsWith(_fullPath, StringComparison.Ordinal)
             && operation.Kind is DiskOperationKind.Write or DiskOperationKind.Allocate or DiskOperationKind.CreateDirectory;

@@ -172,7 +172,7 @@ internal sealed class Machine(World world, DiskFaultPlan plan, Disturbances dist
     /// <summary>Ends the life if the machine stopped or the node gave up. True when it did.</summary>
     private bool EndIfOver()
     {
-        if (plan.UseUnderLock is { } use) throw new ViolationException("disk-under-lock", use);
+        if (plan.Violation is { } violation) throw violation;
         world.IsDamaged |= plan.HasFailed;
         if (plan.Image is { } image)
         {

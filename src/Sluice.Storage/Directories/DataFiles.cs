@@ -1,0 +1,80 @@
+namespace Sluice.Storage.Directories;
+
+/// <summary>
+/// The catalogue of the files in a log directory. <c>docs/reference/files.md</c> is made from it, and the simulations fail if a node opens
+/// a file that is not here. In a name, a word in capitals stands for a number.
+/// </summary>
+internal static class DataFiles
+{
+    /// <summary>Any name may have these behind it while the file is being written, replaced or deleted.</summary>
+    public static readonly string[] StageSuffixes = [".tmp", ".flush.tmp", ".writer.tmp", ".new", ".part", ".cleaned", ".swap", ".deleted"];
+
+    public static readonly DataFile[] InDirectory =
+    [
+        new(["meta.properties"], "the ids of the cluster, the node and the directory"),
+        new(["bootstrap.checkpoint"], "the metadata with which a new cluster begins"),
+        new(["recovery-point-offset-checkpoint"], "how far each log is flushed"),
+        new(["replication-offset-checkpoint"], "the high watermarks"),
+        new(["log-start-offset-checkpoint"], "where each log begins"),
+        new(["cleaner-offset-checkpoint"], "how far each log is compacted"),
+        new([".kafka_cleanshutdown"], "says that the last shutdown was clean"),
+        new([".lock"], "is held by the running process, so a second Sluice refuses to start"),
+        new(["recovery-point-offset-checkpoint.crc", "replication-offset-checkpoint.crc", "log-start-offset-checkpoint.crc",
+                "cleaner-offset-checkpoint.crc"],
+            "the checksum of a checkpoint. Delete it if you edit the checkpoint by hand.", Loss: "The checkpoint is believed as it is."),
+        new(["replication-offset-checkpoint.tmp"], "shows that no other program has run here since the inventories were written",
+            Loss: "The next start discards the inventories, with a warning.", InKafka: "replaces it, as intended"),
+        new([".sluice_inventories"], "says that all logs have had a `segment-inventory`",
+            Loss: "The next start doesn't count a missing inventory as lost."),
+        new([".sluice_journal_N"], "with `sluice.log.flush.before.ack`, until a clean shutdown: the journal of the newest records",
+            Loss: "After a power cut, the node lacks acknowledged records.", InKafka: "ignores it, and so lacks them too"),
+        new([".sluice_boot"], "on Linux, the machine's boot id", Loss: "The next start takes a killed process for a power cut."),
+        new([".ballast-N"], "holds space for a full disk, although its length may be 0", Loss: "A full disk has a smaller reserve."),
+        new([".inode-probe"], "exists for a moment, to see whether files can be created", Loss: "Nothing happens."),
+        new(["scrub-checkpoint"], "the position of the scrubber, in the first directory that works", Loss: "A new round begins."),
+        new(["voter-promises"], "on a controller: its vote, and the length of its metadata log",
+            Loss: "If the metadata log is damaged too, the controller can't tell what it has promised."),
+        new(["sluice-audit"], "this node's copy of the audit log, in the metadata log directory",
+            Loss: "Entries that no other node has are gone."),
+        new(["unfinished-restore"], "says that the restore of a backup has not ended",
+            Loss: "Formatting can make an empty node of one that was restored in part."),
+    ];
+
+    /// <summary>The metadata log has these too.</summary>
+    public static readonly DataFile[] InReplica =
+    [
+        new(["OFFSET.log"], "a segment: the records from this offset on"),
+        new(["OFFSET.index", "OFFSET.timeindex", "OFFSET.txnindex"], "its indexes of offsets, times and aborted transactions"),
+        new(["OFFSET.snapshot"], "the state of the producers at this offset"),
+        new(["leader-epoch-checkpoint"], "where each leader epoch begins"),
+        new(["partition.metadata"], "the id of the topic"),
+        new(["segment-inventory", "segment-inventory.OFFSET-OFFSET"],
+            "the segments that the log must have. It has the longer name while a full disk keeps it from being rewritten.",
+            Loss: "The node can't tell by itself whether segments are missing."),
+        new(["leader-epoch-checkpoint.spare"], "a file that the next shutdown overwrites", Loss: "That shutdown creates it again."),
+        new(["compaction-leftovers"], "which tombstones and markers compaction has left, and up to where it has removed them",
+            Loss: "The log is compacted once more, and counts as having lost all of them in its compacted part."),
+        new(["lost-records"], "marks a replica that has lost records, while its partition has no leader",
+            Loss: "After a restart, the short log counts as sound in the election."),
+        new(["sluice-journal-ID.deleted"], "says which entries of the journal belong to this log",
+            Loss: "After a power cut, the log lacks acknowledged records.", InKafka: "deletes it"),
+        new(["local-log-start"], "with tiered storage: where the log begins, and where its segments on the disk do",
+            Loss: "The start comes from the checkpoint, the leader and the store."),
+        new(["tiered-by-sluice-and-not-for-apache-kafka.snapshot"], "keeps Apache Kafka from taking tiered records for deleted",
+            Loss: "The next start writes it again, if `local-log-start` is there.", InKafka: "refuses to start, as intended"),
+        new(["kept-log"], "in a `-delete` folder: the offsets of a deleted topic's log that can be restored",
+            Loss: "The next start recovers the log, and seals it again.", InKafka: "deletes the folder"),
+        new(["OFFSET.log.covered"], "a segment that a start has set aside, because it overlaps another", Loss: "Nothing happens."),
+    ];
+
+    public static readonly DataFile[] InMetadataLog =
+    [
+        new(["OFFSET-EPOCH.checkpoint"], "a snapshot of the metadata"),
+        new(["quorum-state"], "the epoch, its leader, and this node's vote"),
+        new(["snapshot-marks"], "lets a start recognize a snapshot that was renamed or copied", Loss: "The names are believed."),
+        new(["kept"], "in a `-stray` folder: damaged metadata that is left to the operator", Loss: "The node examines the folder again."),
+    ];
+}
+
+/// <summary>A kind of file. Only those that Kafka lacks say what their loss costs, and what Kafka does with them.</summary>
+internal sealed record DataFile(string[] Names, string Content, string? Loss = null, string InKafka = "ignores it");
