@@ -23,10 +23,6 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
 
     private KeptTopicsImage Kept => controller.Image.KeptTopics;
 
-    public static bool Concerns(DeleteTopicsRequest request) => request.Topics.Count == 0
-        && (request.ListsKept || !request.PurgeId.IsZero || !request.RestoreId.IsZero || !request.HeldId.IsZero
-            || request.KeptMarkers is not null);
-
     public static DeleteTopicsResponse Respond(ApiError error) =>
         new() { Responses = [new() { Name = null, ErrorCode = (short)error.Code, ErrorMessage = error.Text }] };
 

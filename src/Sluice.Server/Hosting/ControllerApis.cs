@@ -16,7 +16,7 @@ internal static class ControllerApis
     public static ApiTable Table(MetadataDriver metadata, VitalsMonitor vitals, QuotaMeters quotas)
     {
         ApiTable? table = null;
-        table = new ApiTable(ListenerKind.Controller, servesUnstable: false,
+        table = new ApiTable(ListenerKind.Controller, servesUnstable: false, OwnCalls.All,
         [
             .. QuorumApis.All(metadata),
             .. AdminApis.All(metadata, vitals),

@@ -10,12 +10,13 @@ internal static class ReplicaApis
 {
     public static RequestHandler[] All(NodeParts parts, IReadOnlyList<LogDirectory> directories, BlockingPool pool)
     {
-        var repairs = new RepairRequests(directories, parts.Repairs, parts.Scrubber, parts.Tiering?.Attempts.Health);
+        var storage = new StorageReport(directories, parts.Repairs, parts.Scrubber, parts.Tiering?.Attempts.Health);
         return
         [
-            new AlterReplicaLogDirsHandler(directories, parts.Mover, pool.Requests, repairs),
+            new AlterReplicaLogDirsHandler(directories, parts.Mover, pool.Requests),
+            new RepairHandler(parts.Repairs, parts.Scrubber),
             new DescribeLogDirsHandler(
-                directories, parts.Housekeeping.Spaces, repairs, parts.Sharing.Letters, () => parts.Network.Loops, parts.Traffic, pool),
+                directories, parts.Housekeeping.Spaces, storage, parts.Sharing.Letters, () => parts.Network.Loops, parts.Traffic, pool),
         ];
     }
 }

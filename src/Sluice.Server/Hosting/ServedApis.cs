@@ -1,4 +1,5 @@
 using Sluice.Server.Admin;
+using Sluice.Server.Admin.Cluster;
 using Sluice.Server.Admin.Configs;
 using Sluice.Server.Admin.Security;
 using Sluice.Server.Admin.Topics;
@@ -26,7 +27,7 @@ internal static class ServedApis
         var produce = new ProduceHandler(view, pool, parts.Transactions, parts.Seams);
         parts.Seams.Standing.FindRefusals = produce.NewProducers.FindRefusals;
         ApiTable? table = null;
-        table = new ApiTable(ListenerKind.Client, view.Current.Settings.UnstableApis,
+        table = new ApiTable(ListenerKind.Client, view.Current.Settings.UnstableApis, OwnCalls.All,
         [
             .. GroupApis.All(parts.Groups, parts.TopicCreation),
             .. TransactionApis.All(parts.Transactions, parts.TopicCreation),
@@ -39,6 +40,7 @@ internal static class ServedApis
             new ListOffsetsHandler(pool),
             new MetadataHandler(parts.TopicCreation, pool, new TopicListings(parts.Seams.Memory.TopicListings)),
             new ApiVersionsHandler(() => table!, () => parts.Metadata.KRaftVersion),
+            new MetadataExportHandler(pool),
             new DeleteRecordsHandler(view),
             new OffsetForLeaderEpochHandler(),
             new DescribeClientQuotasHandler(pool),

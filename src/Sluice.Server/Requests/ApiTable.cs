@@ -16,11 +16,21 @@ internal sealed class ApiTable
 
     private readonly ApiEntry?[] _entries = new ApiEntry?[KeyLimit];
 
-    /// <summary>Makes a table of handlers that serve all versions of their API's schema.</summary>
-    public ApiTable(ListenerKind listener, bool servesUnstable, params ReadOnlySpan<RequestHandler> handlers)
+    /// <summary>
+    /// Makes a table of handlers that serve all versions of their API's schema. It serves those own calls whose handlers are among them.
+    /// </summary>
+    public ApiTable(ListenerKind listener, bool servesUnstable, OwnCall[] ownCalls, params RequestHandler[] handlers)
     {
+        Dictionary<Type, RequestHandler> ofOwnCalls = [];
         foreach (RequestHandler handler in handlers)
         {
+            if (Array.Exists(ownCalls, call => call.Route?.Handler == handler.GetType()))
+            {
+                ofOwnCalls.Add(handler.GetType(), handler);
+                continue;
+            }
+            if (Find((short)handler.Key) is not null)
+                throw new ArgumentException($"{handler.Key} has a second handler that no own call names", nameof(handlers));
             if (!MessageCatalog.TryGet(handler.Key, out ApiInfo? schema))
                 throw new ArgumentException($"{handler.Key} has no schema", nameof(handlers));
             ApiRules rules = ApiNeeds.Find(handler.Key, listener)
@@ -31,6 +41,11 @@ internal sealed class ApiTable
             short advertised = handler.Key == ApiKey.Produce ? (short)0 : schema.LowestVersion;
             short highest = servesUnstable ? schema.Request.HighestVersion : schema.HighestVersion;
             _entries[(int)handler.Key] = new ApiEntry(handler, rules, schema.LowestVersion, highest, advertised);
+        }
+        foreach (OwnCall call in ownCalls)
+        {
+            if (call.Route is { } route && ofOwnCalls.TryGetValue(route.Handler, out RequestHandler? handler))
+                _entries[(int)call.Api]!.Handler.Carry(call, handler);
         }
     }
 

@@ -86,10 +86,12 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     {
         var request = new TRequest();
         request.Read(ref body, forwarded.Version);
-        ErrorCode error = forwarded.Access.Admit(group: null);
-        Action<TResponse>? complete = error == ErrorCode.None ? TakeDenied(forwarded.Access, request) : null;
-        if (error == ErrorCode.None && TimeoutMs(request) <= 0) error = ErrorCode.RequestTimedOut;
-        var work = new ForwardedWork(this, forwarded, request, complete) { HeldBytes = forwarded.Envelope.HeldBytes };
+        Access access = forwarded.Access;
+        var handler = (ControllerHandler<TRequest, TResponse>)Route(request, ref access);
+        ErrorCode error = access.Admit(group: null);
+        Action<TResponse>? complete = error == ErrorCode.None ? handler.TakeDenied(forwarded.Access, request) : null;
+        if (error == ErrorCode.None && handler.TimeoutMs(request) <= 0) error = ErrorCode.RequestTimedOut;
+        var work = new ForwardedWork(handler, forwarded, request, complete) { HeldBytes = forwarded.Envelope.HeldBytes };
         if (error != ErrorCode.None) work.OnRefused(error, forwarded.Envelope.Loop.Lane);
         else if (!driver.TrySubmit(work)) forwarded.Refuse(ErrorCode.RequestTimedOut);
     }

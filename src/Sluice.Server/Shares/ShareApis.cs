@@ -1,5 +1,6 @@
 using Sluice.Server.Groups;
 using Sluice.Server.Requests;
+using Sluice.Server.Shares.DeadLetters;
 using Sluice.Server.Shares.States;
 
 namespace Sluice.Server.Shares;
@@ -13,7 +14,8 @@ internal static class ShareApis
         new ShareGroupDescribeHandler(groups),
         new DescribeShareGroupOffsetsHandler(groups, states),
         new AlterShareGroupOffsetsHandler(groups),
-        new DeleteShareGroupOffsetsHandler(groups, delivery),
+        new DeleteShareGroupOffsetsHandler(groups),
+        new GiveUpHandler(delivery),
         new ShareFetchHandler(delivery),
         new ShareAcknowledgeHandler(delivery),
         .. states.Handlers,

@@ -1,5 +1,6 @@
 using Sluice.Cli.Commands.Configs;
 using Sluice.Inspection;
+using Sluice.Server.Hosting;
 using Sluice.Server.Settings;
 using Xunit;
 
@@ -22,6 +23,19 @@ public sealed class ReferenceTests
 
     [Fact]
     public void The_page_of_files_is_up_to_date() => Compare("files", FilesPage.Write());
+
+    [Fact]
+    public void The_page_of_calls_is_up_to_date() => Compare("calls", CallsPage.Write());
+
+    [Fact]
+    public void Every_tag_from_10000_on_has_a_row_in_OwnCalls() => Assert.Empty(OwnTag.All.Except(OwnCalls.All.SelectMany(OwnTag.Of)));
+
+    [Fact]
+    public void Every_field_in_OwnCalls_has_such_a_tag() => Assert.Empty(
+        from call in OwnCalls.All
+        from name in call.Fields.Split(' ')
+        where !OwnTag.Find(call, name).Any()
+        select $"{call.Name}: {name}");
 
     [Fact]
     public void The_page_of_metrics_is_up_to_date()

@@ -18,8 +18,7 @@ namespace Sluice.Server.Admin.Topics;
 /// <summary>
 /// 34 AlterReplicaLogDirs (KIP-113): begins to move replicas of this node to other log directories. DescribeLogDirs shows how far they are.
 /// </summary>
-internal sealed class AlterReplicaLogDirsHandler(
-    IReadOnlyList<LogDirectory> directories, ReplicaMover mover, MemoryAccount waiting, RepairRequests repairs)
+internal sealed class AlterReplicaLogDirsHandler(IReadOnlyList<LogDirectory> directories, ReplicaMover mover, MemoryAccount waiting)
     : RequestHandler<AlterReplicaLogDirsRequest>
 {
     public override ApiKey Key => ApiKey.AlterReplicaLogDirs;
@@ -27,12 +26,6 @@ internal sealed class AlterReplicaLogDirsHandler(
     protected override void Handle(RequestContext context, BrokerView view, AlterReplicaLogDirsRequest request)
     {
         Auditor? auditor = view.AuditorOf(context);
-        if (AsksForRepair(request))
-        {
-            ErrorCode error = request.Dirs.Count > 0 ? ErrorCode.InvalidRequest : repairs.Run(view, request.Repair, auditor);
-            context.Respond(Refuse(request, error));
-            return;
-        }
         long heldBytes = context.HeldBytes;
         if (!waiting.TryHold(heldBytes))
         {
@@ -46,19 +39,16 @@ internal sealed class AlterReplicaLogDirsHandler(
         });
     }
 
-    protected override AlterReplicaLogDirsResponse Refuse(AlterReplicaLogDirsRequest request, ErrorCode error) => new()
-    {
-        Results = [.. request.Dirs.SelectMany(static one => one.Topics).Select(topic => new AlterReplicaLogDirsResponseResult
+    protected override AlterReplicaLogDirsResponse Refuse(AlterReplicaLogDirsRequest request, ErrorCode error) =>
+        new() { Results = RefuseMoves(request, error) };
+
+    public static List<AlterReplicaLogDirsResponseResult> RefuseMoves(AlterReplicaLogDirsRequest request, ErrorCode error) =>
+        [.. request.Dirs.SelectMany(static one => one.Topics).Select(topic => new AlterReplicaLogDirsResponseResult
         {
             TopicName = topic.Name,
             Partitions = topic.Partitions.ConvertAll(
                 index => new AlterReplicaLogDirsResponsePartition { PartitionIndex = index, ErrorCode = (short)error }),
-        })],
-        KnowsRepair = AsksForRepair(request),
-        RepairErrorCode = (short)(AsksForRepair(request) ? error : ErrorCode.None),
-    };
-
-    private static bool AsksForRepair(AlterReplicaLogDirsRequest request) => (RepairAction)request.Repair.Action != RepairAction.None;
+        })];
 
     /// <summary>As in Kafka, the last directory counts for a partition that the request names more than once.</summary>
     private AlterReplicaLogDirsResponse MoveAll(BrokerView view, AlterReplicaLogDirsRequest request, Auditor? auditor)

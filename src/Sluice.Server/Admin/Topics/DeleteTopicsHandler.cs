@@ -1,4 +1,3 @@
-using Sluice.Metadata.Acls;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Keeping;
 using Sluice.Metadata.Records;
@@ -18,7 +17,6 @@ internal sealed class DeleteTopicsHandler(MetadataDriver driver) : ControllerHan
 
     protected override ControllerResult<DeleteTopicsResponse> Decide(ControllerTurn turn, DeleteTopicsRequest request, short version)
     {
-        if (KeptTopicDecisions.Concerns(request)) return DecideOnKept(turn, request);
         Access access = turn.Access;
         ControllerResult<DeleteTopicsResponse> result =
             turn.Controller.Topics.Delete(request, version, turn.PartitionQuota, new(access.AllowsExtra, access.AllowsTopic));
@@ -32,7 +30,6 @@ internal sealed class DeleteTopicsHandler(MetadataDriver driver) : ControllerHan
 
     protected override DeleteTopicsResponse Refuse(DeleteTopicsRequest request, ErrorCode error)
     {
-        if (KeptTopicDecisions.Concerns(request)) return KeptTopicDecisions.Respond(new(error, MessageOf(error)));
         var response = new DeleteTopicsResponse();
         foreach (string name in request.TopicNames)
         {
@@ -49,28 +46,5 @@ internal sealed class DeleteTopicsHandler(MetadataDriver driver) : ControllerHan
             });
         }
         return response;
-    }
-
-    private static ControllerResult<DeleteTopicsResponse> DecideOnKept(ControllerTurn turn, DeleteTopicsRequest request)
-    {
-        Access access = turn.Access;
-        (AclOperation Operation, AclResourceType Type, string Name) lastDenied = (default, default, "");
-        var rights = new KeptTopicRights(
-            access.Caller.Principal.ToString(), (operation, name) => Allows(operation, AclResourceType.Topic, name),
-            operation => Allows(operation, AclResourceType.Cluster, AclNames.Cluster));
-        ControllerResult<DeleteTopicsResponse> result =
-            turn.Controller.KeptTopics.Decide(request, rights, turn.PartitionQuota, turn.Now, turn.NextOffset);
-
-        // One permission may stand in for another, so only the denial that has decided is logged.
-        if ((ErrorCode)result.Response.Responses[0].ErrorCode is ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed)
-            _ = access.IsAllowed(lastDenied.Operation, lastDenied.Type, lastDenied.Name);
-        return result;
-
-        bool Allows(AclOperation operation, AclResourceType type, string name)
-        {
-            bool isAllowed = access.Decide(type, name).Allows(operation);
-            if (!isAllowed) lastDenied = (operation, type, name);
-            return isAllowed;
-        }
     }
 }

@@ -18,7 +18,7 @@ namespace Sluice.Server.Admin.Topics;
 
 /// <summary>35 DescribeLogDirs (KIP-113, KIP-827): lists the log directories of this node with the sizes of their partitions.</summary>
 internal sealed class DescribeLogDirsHandler(
-    IReadOnlyList<LogDirectory> directories, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces, RepairRequests repairs,
+    IReadOnlyList<LogDirectory> directories, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces, StorageReport storage,
     LetterBoard letters, Func<IEnumerable<ProcessorLoop>> loops, TrafficMeter traffic, BlockingPool pool)
     : RequestHandler<DescribeLogDirsRequest>
 {
@@ -43,7 +43,7 @@ internal sealed class DescribeLogDirsHandler(
             response.Results.Add(result);
         }
         if (request.IncludeTraffic) traffic.Describe(response, view);
-        if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (repairs.Describe(view), NodeVersion.Text);
+        if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (storage.Describe(view), NodeVersion.Text);
         if (request.IncludeStorage) letters.Describe(response);
         if (request.IncludeStorage) RefusedClients.Describe(loops(), now, nowMs, response);
         if (request.IncludeStorage) response.Usage = UsageReport.Describe(loops(), view, now);

@@ -13,7 +13,6 @@ namespace Sluice.Server.Network.Authorization;
 internal readonly struct Access
 {
     private readonly NodeAuthorizer? _node;
-    private readonly Need[] _needs = [];
 
     /// <summary>Allows everything.</summary>
     public Access(Caller caller) => Caller = caller;
@@ -21,14 +20,14 @@ internal readonly struct Access
     public Access(Caller caller, NodeAuthorizer node, AclRules? acls, ApiKey api, RequestContext context)
     {
         (Caller, _node, Acls, Api, ReceivedAt) = (caller, node, acls, api, context.ReceivedAt);
-        _needs = ApiNeeds.Find(api, context.Listener.Kind)!.Needs;
+        Needs = ApiNeeds.Find(api, context.Listener.Kind)!.Needs;
     }
 
     public Caller Caller { get; }
 
     public ApiKey Api { get; }
 
-    public Need[] Needs => _needs;
+    public Need[] Needs { get; init; } = [];
 
     /// <summary>Null without an authorizer, and while a controller has not loaded them.</summary>
     public AclRules? Acls { get; init; }
@@ -52,13 +51,13 @@ internal readonly struct Access
     /// <summary>Returns why the request must not reach its handler, or no error. A request for one group passes its id.</summary>
     public ErrorCode Admit(string? group)
     {
-        if (_node is null || _needs.Length == 0) return ErrorCode.None;
+        if (_node is null || Needs.Length == 0) return ErrorCode.None;
         if (Acls is null && !_node.Authorizer.IsSuperUser(Caller.Principal, Caller.Aliases))
         {
             _node.Audit.OnTooEarly(this);
             return ErrorCode.NotController; // the sender asks again, while a refusal would be final
         }
-        foreach ((NeedScope scope, AclOperation operation, AclResourceType type) in _needs)
+        foreach ((NeedScope scope, AclOperation operation, AclResourceType type) in Needs)
         {
             if (scope != NeedScope.Request) continue;
             string? name = type == AclResourceType.Cluster ? AclNames.Cluster : group;
@@ -152,7 +151,7 @@ internal readonly struct Access
 
     private AclOperation? Find(NeedScope scope, AclResourceType type)
     {
-        foreach (Need need in _needs)
+        foreach (Need need in Needs)
         {
             if (need.Scope == scope && need.Type == type) return need.Operation;
         }

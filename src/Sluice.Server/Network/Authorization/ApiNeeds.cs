@@ -131,9 +131,9 @@ internal static class ApiNeeds
         _ => null,
     };
 
-    private static Need Request(AclOperation operation, AclResourceType type) => new(NeedScope.Request, operation, type);
+    public static Need Request(AclOperation operation, AclResourceType type) => new(NeedScope.Request, operation, type);
 
-    private static Need Each(AclOperation operation, AclResourceType type) => new(NeedScope.Each, operation, type);
+    public static Need Each(AclOperation operation, AclResourceType type) => new(NeedScope.Each, operation, type);
 
     private static Need Instead(AclOperation operation) => new(NeedScope.Instead, operation, Cluster);
 

@@ -58,7 +58,7 @@ public sealed class ApiNeedsTests
     [InlineData(ApiKey.CreateAcls, "without permission")]
     public void A_handler_that_nothing_would_protect_cannot_be_served(ApiKey api, string reason)
     {
-        var refusal = Assert.Throws<ArgumentException>(() => new ApiTable(ListenerKind.Client, false, new UnguardedHandler(api)));
+        var refusal = Assert.Throws<ArgumentException>(() => new ApiTable(ListenerKind.Client, false, [], new UnguardedHandler(api)));
 
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }

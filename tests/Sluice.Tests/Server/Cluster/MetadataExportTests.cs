@@ -3,9 +3,9 @@ using Sluice.Metadata.Acls;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
-using Sluice.Server.Admin.Cluster;
 using Sluice.Server.Network;
 using Xunit;
+using static Sluice.Server.Admin.Cluster.MetadataExportHandler;
 
 namespace Sluice.Tests.Server.Cluster;
 
@@ -33,7 +33,7 @@ public sealed class MetadataExportTests
         var loader = new MetadataLoader();
         loader.LoadSnapshot([MetadataRecord.V0(acl)], Provenance.None);
 
-        Assert.Equal(expected, MetadataExport.Admit(isEncrypted: true, new([], false), loader.Image.Security.Rules, Alice));
+        Assert.Equal(expected, Admit(isEncrypted: true, new([], false), loader.Image.Security.Rules, Alice));
     }
 
     [Fact]
@@ -41,13 +41,13 @@ public sealed class MetadataExportTests
     {
         var open = new Authorizer([], allowsUncovered: true);
 
-        Assert.Equal(ErrorCode.ClusterAuthorizationFailed, MetadataExport.Admit(isEncrypted: true, open, AclRules.Empty, Alice));
-        Assert.Equal(ErrorCode.SecurityDisabled, MetadataExport.Admit(isEncrypted: true, authorizer: null, AclRules.Empty, Alice));
+        Assert.Equal(ErrorCode.ClusterAuthorizationFailed, Admit(isEncrypted: true, open, AclRules.Empty, Alice));
+        Assert.Equal(ErrorCode.SecurityDisabled, Admit(isEncrypted: true, authorizer: null, AclRules.Empty, Alice));
     }
 
     [Theory]
     [InlineData(true, ErrorCode.None)]
     [InlineData(false, ErrorCode.SecurityDisabled)]
     public void A_super_user_gets_it_only_over_TLS(bool isEncrypted, ErrorCode expected) =>
-        Assert.Equal(expected, MetadataExport.Admit(isEncrypted, new([Alice.Principal], false), AclRules.Empty, Alice));
+        Assert.Equal(expected, Admit(isEncrypted, new([Alice.Principal], false), AclRules.Empty, Alice));
 }

@@ -16,14 +16,19 @@ namespace Sluice.Server.Admin.Cluster;
 /// Gives a backup the broker's metadata, so that it needs no login for the controllers. The metadata has SCRAM keys and passwords, and
 /// listeners for clients are more exposed than those of controllers. So it takes TLS, and a permission that somebody has granted.
 /// </summary>
-internal static class MetadataExport
+internal sealed class MetadataExportHandler(BlockingPool pool) : ClusterCallHandler
 {
-    public static void Serve(RequestContext context, BrokerView view, BlockingPool pool)
+    protected override ErrorCode CheckListener(RequestContext context, BrokerView view) =>
+        IsEncrypted(context) ? ErrorCode.None : ErrorCode.SecurityDisabled;
+
+    protected override DescribeClusterResponse Refuse(DescribeClusterRequest request, ErrorCode error) =>
+        new() { ErrorCode = (short)error };
+
+    protected override void Handle(RequestContext context, BrokerView view, DescribeClusterRequest request)
     {
-        bool isEncrypted = context.Listener.Security?.Tls is not null;
-        ErrorCode error = Admit(isEncrypted, view.Authorizer?.Authorizer, view.Image.Security.Rules, context.Connection.Caller);
+        ErrorCode error = Admit(IsEncrypted(context), view.Authorizer?.Authorizer, view.Image.Security.Rules, context.Connection.Caller);
         Auditor? auditor = view.Audit is { } trail ? new(trail, view.AccessOf(context), context.ClientId) : null;
-        if (error != ErrorCode.None) context.Respond(new DescribeClusterResponse { ErrorCode = (short)error });
+        if (error != ErrorCode.None) context.Respond(Refuse(request, error));
         else if (!new PooledSteps(context, pool, Write(view, auditor)).TryBegin()) context.Close(CloseReason.TooManyWaiting);
     }
 
@@ -36,6 +41,8 @@ internal static class MetadataExport
             .Decide(acls, caller.Principal, caller.Aliases, caller.Address, AclResourceType.Cluster, AclNames.Cluster);
         return grants.Allows(AclOperation.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed;
     }
+
+    private static bool IsEncrypted(RequestContext context) => context.Listener.Security?.Tls is not null;
 
     private static IEnumerable<IMessage?> Write(BrokerView view, Auditor? auditor)
     {

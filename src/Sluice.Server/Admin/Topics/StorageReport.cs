@@ -1,7 +1,4 @@
-using Sluice.Metadata.Audit;
-using Sluice.Protocol;
 using Sluice.Protocol.Messages;
-using Sluice.Server.Audit;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Replicas.Repair;
@@ -11,11 +8,8 @@ using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Admin.Topics;
 
-/// <summary>
-/// Serves the tagged fields that Sluice adds to DescribeLogDirs and AlterReplicaLogDirs; see <see cref="RepairAction"/>. It waits for no
-/// lane, so it works while a disk stalls.
-/// </summary>
-internal sealed class RepairRequests(IReadOnlyList<LogDirectory> directories, ReplicaRepairs repairs, Scrubber scrubber, StoreHealth? store)
+/// <summary>Tells DescribeLogDirs about damage, scrubs and full disks. It waits for no lane, so it works while a disk stalls.</summary>
+internal sealed class StorageReport(IReadOnlyList<LogDirectory> directories, ReplicaRepairs repairs, Scrubber scrubber, StoreHealth? store)
 {
     private const int MaxRanges = 100;
 
@@ -43,32 +37,6 @@ internal sealed class RepairRequests(IReadOnlyList<LogDirectory> directories, Re
         }
         (storage.FoundCount, storage.RepairedCount, storage.FetchedBytes) = (repairs.Found, repairs.Repaired, repairs.FetchedBytes);
         return storage;
-    }
-
-    public ErrorCode Run(BrokerView view, AlterReplicaLogDirsRequestRepair request, Auditor? auditor)
-    {
-        switch ((RepairAction)request.Action)
-        {
-            case RepairAction.StartScrub when !request.ScrubId.IsZero:
-                if (request.Topic.Length > 0 && view.Topics.Find(request.Topic) is null) return ErrorCode.UnknownTopicOrPartition;
-                scrubber.Ask(request.ScrubId, request.Topic.Length > 0 ? request.Topic : null);
-                return ErrorCode.None;
-            case RepairAction.CancelScrub:
-                scrubber.Cancel(request.ScrubId);
-                return ErrorCode.None;
-            case RepairAction.AcceptLoss:
-                if (view.Topics.FindPartition(request.Topic, request.Partition, out Partition? partition) != ErrorCode.None)
-                    return ErrorCode.UnknownTopicOrPartition;
-
-                // A request that comes too late, or a second time, must not give up what is damaged next.
-                if (partition!.Log is not { Damage.Count: > 0 } log) return ErrorCode.None;
-                string lost = string.Join(',', log.Damage.Select(static range => $"{range.FirstOffset}..{range.EndOffset - 1}"));
-                repairs.AcceptLoss(partition);
-                auditor?.Record(AuditActions.TopicAcceptLoss, request.Topic, ($"{partition.Name} on broker {view.NodeId}", lost, null));
-                return ErrorCode.None;
-            default:
-                return ErrorCode.InvalidRequest;
-        }
     }
 
     private static void Add(DescribeLogDirsResponseStorage storage, Partition partition, PartitionLog log)

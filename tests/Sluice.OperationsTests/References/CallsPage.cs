@@ -1,0 +1,41 @@
+using Sluice.Server.Hosting;
+using Sluice.Server.Requests;
+using static Sluice.OperationsTests.References.Markdown;
+
+namespace Sluice.OperationsTests.References;
+
+/// <summary>Writes <c>docs/reference/calls.md</c>.</summary>
+internal static class CallsPage
+{
+    private static readonly string[] Headings = ["To", "API", "Needs", "Audited as", "Fields and their tags"];
+
+    public static Markdown Write()
+    {
+        var page = new Markdown("What Sluice adds to Kafka's protocol", nameof(OwnCalls));
+        page.Add("""
+            Sluice adds no API. All that it adds travels in tagged fields with numbers from 10000 on, which Apache Kafka and its clients
+            skip. The tables say which [ACLs](../secure/acls.md) each use needs, and how [the audit log](../secure/audit-log.md) names it.
+            """);
+        page.Add("## Calls");
+        page.AddTable(Headings, OwnCalls.All.Where(static call => call.Route is not null).Select(Describe));
+        page.Add("""
+            * The export also needs TLS and an authorizer, and `allow.everyone.if.no.acl.found` doesn't count for it.
+            * To restore or purge a topic that another user has deleted also needs Alter on the cluster. As in Kafka, Create or Delete on
+              the cluster stands in for the same on a topic.
+            * Without the permission, the two lists leave their entries out. The other calls return an error.
+            """);
+        page.Add("## Additions to Kafka's calls");
+        page.AddTable(Headings, OwnCalls.All.Where(static call => call.Route is null).Select(Describe));
+        return page;
+    }
+
+    private static string?[] Describe(OwnCall call)
+    {
+        IEnumerable<string> fields =
+            from tag in OwnTag.Of(call)
+            group $"{Code(tag.Field)} {tag.Number}" by tag.Kind is "request" or "response" ? tag.Kind : tag.Message into message
+            select $"{message.Key}: {string.Join(", ", message)}";
+        string needs = string.Join(", ", call.Needs.Select(static need => $"{need.Operation} on {need.Type}"));
+        return [call.Name, $"{call.Api}", needs, Code(call.AuditedAs), string.Join("; ", fields)];
+    }
+}
