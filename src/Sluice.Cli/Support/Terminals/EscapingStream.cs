@@ -3,19 +3,9 @@ using System.Text;
 namespace Sluice.Cli.Support.Terminals;
 
 /// <summary>Does for bytes what <see cref="EscapingWriter"/> does for text. A letter may be divided between two writes.</summary>
-internal sealed class EscapingStream(Stream terminal) : Stream
+internal sealed class EscapingStream(Stream terminal) : OneWayStream
 {
     private readonly Decoder _decoder = Encoding.UTF8.GetDecoder();
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override void Write(byte[] buffer, int offset, int count)
     {
@@ -25,10 +15,4 @@ internal sealed class EscapingStream(Stream terminal) : Stream
     }
 
     public override void Flush() => terminal.Flush();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

@@ -6,7 +6,7 @@ namespace Sluice.Cli.Support.Terminals;
 /// Standard output or error on Linux and macOS. .NET has no stream that fits: that of <see cref="Console"/> hides that a pipe is closed,
 /// and a <see cref="FileStream"/> keeps its own position, so that the next program would overwrite the file.
 /// </summary>
-internal sealed partial class UnixOutputStream(int descriptor) : Stream
+internal sealed partial class UnixOutputStream(int descriptor) : OneWayStream
 {
     private const int Interrupted = 4;
     private const int BrokenPipe = 32;
@@ -15,16 +15,6 @@ internal sealed partial class UnixOutputStream(int descriptor) : Stream
 
     /// <summary>True to drop what a pipe without a reader does not take, instead of throwing.</summary>
     public bool IgnoresClosedPipe { get; init; }
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
@@ -42,16 +32,6 @@ internal sealed partial class UnixOutputStream(int descriptor) : Stream
     }
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
     private static partial nint Write(int descriptor, ReadOnlySpan<byte> buffer, nuint count);

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Sluice.Cli.Support.Terminals;
 
 /// <summary>A file or pipe as standard output or error on Windows. <see cref="UnixOutputStream"/> says why .NET's don't fit.</summary>
-internal sealed partial class WindowsOutputStream(nint handle) : Stream
+internal sealed partial class WindowsOutputStream(nint handle) : OneWayStream
 {
     private const int InvalidHandle = 6;
     private const int BrokenPipe = 109;
@@ -12,16 +12,6 @@ internal sealed partial class WindowsOutputStream(nint handle) : Stream
 
     /// <inheritdoc cref="UnixOutputStream.IgnoresClosedPipe"/>
     public bool IgnoresClosedPipe { get; init; }
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
@@ -37,16 +27,6 @@ internal sealed partial class WindowsOutputStream(nint handle) : Stream
     }
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     [LibraryImport("kernel32", SetLastError = true)]
     [return: MarshalAs(UnmanagedType.Bool)]
