@@ -29,7 +29,7 @@ internal static class OwnCalls
             IsQuiet = true,
         },
         // Entries show ACLs, quotas and settings.
-        new("read the audit log", ApiKey.DescribeCluster, "AuditQuery AuditPage",
+        new("read the audit log", ApiKey.DescribeCluster, "AuditQuery response.AuditPage",
             [Request(Describe, Cluster), Request(DescribeConfigs, Cluster)])
         {
             Route = To<AuditQueryHandler, DescribeClusterRequest>(static request => request.AuditQuery.Limit > 0),
@@ -108,7 +108,10 @@ internal static class OwnCalls
         {
             AuditedAs = AuditActions.TopicDelete,
         },
-        new("name the topic of a marker by id", ApiKey.WriteTxnMarkers, "TopicId", [Each(ClusterAction, Cluster)]),
+        new("name the topic of a marker by id", ApiKey.WriteTxnMarkers, "TopicId", [Each(ClusterAction, Cluster)])
+        {
+            AuditedAs = AuditActions.TransactionAbort, // only if a tool sends it
+        },
         new("show traffic", ApiKey.DescribeLogDirs, "IncludeTraffic BytesPerSecond WriteRate", [Request(Describe, Cluster)]),
         new("show tiered sizes", ApiKey.DescribeLogDirs, "IncludeTiered TieredSize DeletedBytes", [Request(Describe, Cluster)]),
         new("show a broker's state", ApiKey.DescribeLogDirs, "IncludeStorage Storage DeletedBytes Usage SluiceVersion HeldLetters "

@@ -7,7 +7,7 @@ namespace Sluice.Server.Requests;
 /// <summary>A row of <c>OwnCalls</c>: something that Sluice adds to one of Kafka's APIs, in tagged fields that Kafka skips.</summary>
 /// <param name="Name">What it does.</param>
 /// <param name="Api">The API that carries it.</param>
-/// <param name="Fields">The names of its tagged fields, with spaces between them. One of another message is <c>Message.Field</c>.</param>
+/// <param name="Fields">Its tagged fields, with spaces between them: <c>Field</c>, <c>response.Field</c> or <c>Message.Field</c>.</param>
 /// <param name="Needs">Its permissions. As in <see cref="ApiNeeds"/>, the handler asks for those on single resources.</param>
 internal sealed record OwnCall(string Name, ApiKey Api, string Fields, Need[] Needs)
 {

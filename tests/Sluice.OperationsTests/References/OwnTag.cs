@@ -19,11 +19,9 @@ internal sealed partial record OwnTag(string Kind, string Message, string Field,
 
     public static IEnumerable<OwnTag> Of(OwnCall call) => call.Fields.Split(' ').SelectMany(field => Find(call, field));
 
-    public static IEnumerable<OwnTag> Find(OwnCall call, string field)
-    {
-        string fullName = field.Contains('.') ? field : $"{call.Api}.{field}";
-        return All.Where(tag => $"{tag.Message}.{tag.Field}" == fullName);
-    }
+    public static IEnumerable<OwnTag> Find(OwnCall call, string field) => All.Where(tag => tag.Message == $"{call.Api}"
+        ? field == tag.Field || field == $"{tag.Kind}.{tag.Field}"
+        : field == $"{tag.Message}.{tag.Field}");
 
     private static IEnumerable<OwnTag> Read(string file)
     {
