@@ -67,8 +67,8 @@ export function Filters({ filter, onSearch, children }: { filter: Filter; onSear
             hint={
               <>
                 Fields of a JSON value or key. Compare with <code>=</code>, <code>!=</code>, <code>&lt;</code>, <code>&lt;=</code>,{" "}
-                <code>&gt;</code>, <code>&gt;=</code>, or <code>~</code> for a part of a text. Join conditions with <code>and</code> or{" "}
-                <code>or</code>; <code>and</code> binds tighter, unless you use parentheses.
+                <code>&gt;</code>, <code>&gt;=</code>, or <code>~</code> for a part of a text. Join conditions as in{" "}
+                <code>a = 1 and (b = 2 or b = 3)</code>.
               </>
             }
           />

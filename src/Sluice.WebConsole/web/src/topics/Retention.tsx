@@ -12,7 +12,13 @@ export function Retention({ topic }: { topic: string }) {
 
   // The note keeps its line while it loads, so that the tabs below don't move.
   if (!known) return <Stat label="Retention" value="–" note={error?.status === 403 ? "not permitted" : "\u00a0"} />;
-  return <Stat label="Retention" value={<Link to={topicPath(topic, "settings")}>{known.value}</Link>} note={known.note} />;
+  return (
+    <Stat
+      label="Retention"
+      value={<Link to={topicPath(topic, "settings")}>{known.value}</Link>}
+      note={<span className="one-line">{known.note}</span>}
+    />
+  );
 }
 
 function describe(settings: Setting[]) {

@@ -54,13 +54,14 @@ export function DeleteRowsDialog<T extends Named>({ noun, selection, columns, on
       onClose={onClose}
     >
       <Notice tone="warn">{children}</Notice>
-      <Table
-        caption="To be deleted"
-        columns={[{ title: "Name", cell: row => row.name }, ...(reasons.size > 0 ? [refusals] : columns)]}
-        rows={selection.rows}
-        rowKey={row => row.name}
-        pageSize={6}
-      />
+      <div className="deletion-plan">
+        <Table
+          caption="To be deleted"
+          columns={[{ title: "Name", cell: row => row.name }, ...(reasons.size > 0 ? [refusals] : columns)]}
+          rows={selection.rows}
+          rowKey={row => row.name}
+        />
+      </div>
       <TextField label={`Type “${count}” to confirm`} value={typed} onChange={setTyped} />
     </FormDialog>
   );
