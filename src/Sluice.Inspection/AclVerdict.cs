@@ -30,6 +30,11 @@ public sealed record AclVerdict(bool IsAllowed, string Reason, Acl[] Deciding, b
         if (UserAliases.IsGroup(asked.Principal)) (groups, asked) = (groups.Append(asked.Principal), asked with { Principal = "User:*" });
         string[] names = [.. groups.Select(static group => UserAliases.IsGroup(group) ? group[UserAliases.GroupPrefix.Length..] : group)];
         KafkaPrincipal user = KafkaPrincipal.TryParse(asked.Principal) ?? KafkaPrincipal.User(asked.Principal);
+
+        // Most checks don't depend on tokens, and need not wait for the settings of all brokers.
+        bool mayHaveAliases = names.Length > 0 || user.Name.Contains('@');
+        if (!mayHaveAliases && await FindAsync(admin, asked, cancellation) is { OtherGroups: [] } plain) return plain;
+
         TokenSettings settings = await TokenSettings.ReadAsync(admin, cancellation);
         var aliases = UserAliases.Create(user, settings.IgnoresGroups ? [] : names, settings.IsEmail(user.Name));
         AclVerdict verdict = await FindWithAliasesAsync(admin, asked, aliases, cancellation);

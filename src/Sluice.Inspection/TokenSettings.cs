@@ -45,7 +45,12 @@ internal sealed class TokenSettings
             broker => OidcSettings.Read(name => broker.GetValueOrDefault(name)?.Value, static (_, _) => { })?.IsEmail(user) == true);
     }
 
-    /// <summary>Kafka and older nodes hide the value of a setting that they don't know, so it doesn't count there.</summary>
-    private static bool NamesGroupClaim(KeyValuePair<string, ConfigValue> setting) => !string.IsNullOrWhiteSpace(setting.Value.Value)
-        && (setting.Key == OidcSettings.GroupsClaimName || setting.Key.EndsWith(GroupClaims.ListenerSetting, StringComparison.Ordinal));
+    /// <summary>Kafka hides the value of a setting that it doesn't know. All brokers hide one with the prefix of a mechanism.</summary>
+    private static bool NamesGroupClaim(KeyValuePair<string, ConfigValue> setting)
+    {
+        (string name, ConfigValue value) = setting;
+        if (name.EndsWith($".oauthbearer.{GroupClaims.ListenerSetting}", StringComparison.Ordinal)) return true;
+        bool isClaim = name == OidcSettings.GroupsClaimName || name.EndsWith(GroupClaims.ListenerSetting, StringComparison.Ordinal);
+        return isClaim && !string.IsNullOrWhiteSpace(value.Value);
+    }
 }
