@@ -70,11 +70,11 @@ run_samples() {
 
 # Each kind of fault comes once. Only the instances run under Wine.
 run_streams_app() {
-  local folder=$PWD/tests/Sluice.StreamsCampaign/bin/Debug/net10.0
-  prepare tests/Sluice.StreamsCampaign || return
+  local folder=$PWD/tests/Sluice.Scenarios/bin/Debug/net10.0
+  prepare tests/Sluice.Scenarios || return
   # Wine's services must not be started by an instance, because they would keep its output open after a kill.
   wine cmd /c 'set /p line=' < <(while kill -0 $$ 2>/dev/null; do sleep 1; done) >/dev/null 2>&1 &
-  "$folder/Sluice.StreamsCampaign" --instance "$folder/Sluice.StreamsInstance$ending" --faults 13 --session-timeout 6000 \
+  "$folder/Sluice.Scenarios" streams-app --instance "$folder/Sluice.StreamsInstance$ending" --faults 13 --session-timeout 6000 \
     --port $((${SLUICE_PORT:-21200} - 3)) "$@"
 }
 

@@ -29,6 +29,8 @@ internal static class Program
     private static Task<int> Main(string[] words) => words switch
     {
         ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
+        ["chaos", .. var options] => Task.FromResult(Chaos.ChaosCampaign.Run(options)),
+        ["streams-app", .. var options] => StreamsApp.ShopCampaign.RunAsync(options),
         ["power", .. var options] => PowerCampaign.RunAsync(options),
         ["uploads", .. var options] => UploadCampaign.RunAsync(options),
         ["damage", .. var options] => DamageCampaign.RunAsync(options),

@@ -1,4 +1,4 @@
-using Sluice.Chaos;
+using Sluice.Scenarios.Chaos;
 using Xunit;
 
 namespace Sluice.Scenarios.Growth;

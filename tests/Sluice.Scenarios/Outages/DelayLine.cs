@@ -3,7 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
-using Sluice.Chaos;
+using Sluice.Scenarios.Chaos;
 
 namespace Sluice.Scenarios.Outages;
 

@@ -1,4 +1,4 @@
-using Sluice.Chaos;
+using Sluice.Scenarios.Chaos;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;

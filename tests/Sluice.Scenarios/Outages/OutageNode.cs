@@ -1,4 +1,4 @@
-using Sluice.Chaos;
+using Sluice.Scenarios.Chaos;
 
 namespace Sluice.Scenarios.Outages;
 

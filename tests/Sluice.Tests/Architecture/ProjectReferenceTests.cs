@@ -36,8 +36,7 @@ public sealed class ProjectReferenceTests
             from project in XDocument.Load(Repository.PathOf("Sluice.slnx")).Descendants("Project")
             let path = project.Attribute("Path")!.Value
             where path.Split('/')
-                is not (["bench", ..] or [_, "Sluice.Chaos" or "Sluice.Mutation" or "Sluice.Scenarios" or "Sluice.Simulation", _]
-                    or [_, "Sluice.StreamsCampaign" or "Sluice.StreamsInstance", _])
+                is not (["bench", ..] or [_, "Sluice.Mutation" or "Sluice.Scenarios" or "Sluice.Simulation" or "Sluice.StreamsInstance", _])
             select path;
         JsonNode filter = JsonNode.Parse(File.ReadAllText(Repository.PathOf("tests/Tests.slnf")))!;
         Assert.Equal(wanted.Order(StringComparer.Ordinal), filter["solution"]!["projects"]!.AsArray().GetValues<string>());
@@ -60,7 +59,7 @@ public sealed class ProjectReferenceTests
     private static readonly string[] InnerUsers =
     [
         "<InternalsVisibleTo Include=\"Sluice.Registry\" />",
-        "<InternalsVisibleTo Include=\"Sluice.Streams.AspNetCore;Sluice.Streams.Sqlite;Sluice.StreamsTests;Sluice.StreamsCampaign\" />",
+        "<InternalsVisibleTo Include=\"Sluice.Streams.AspNetCore;Sluice.Streams.Sqlite;Sluice.StreamsTests\" />",
         "<InternalsVisibleTo Include=\"Sluice.StreamsTests\" />",
         "<InternalsVisibleTo Include=\"Sluice.Server\" Condition=\"'$(IsBelowServer)' == 'true'\" />",
         "<InternalsVisibleTo Include=\"Sluice.Inspection\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Metadata'\" />",

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Threading.Channels;
+using Sluice.StreamsInstance;
 
-namespace Sluice.StreamsCampaign;
+namespace Sluice.Scenarios.StreamsApp;
 
 /// <summary>A process of the application. Its files are in the folder of a node, so they are kept or deleted with the node's.</summary>
 internal sealed class Instance : ChildProcess

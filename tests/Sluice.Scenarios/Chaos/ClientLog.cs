@@ -1,7 +1,7 @@
 using System.Globalization;
 using Confluent.Kafka;
 
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>Writes what librdkafka says into a file, with the time.</summary>
 internal sealed class ClientLog(string file) : IDisposable

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Sluice.Scenarios;
+using Sluice.StreamsInstance;
 
-namespace Sluice.StreamsCampaign;
+namespace Sluice.Scenarios.StreamsApp;
 
 /// <summary>One fault follows the other. After each, all instances must work again, and new orders must get their results.</summary>
 internal sealed class ShopRun(ProcessCluster cluster, Instance[] instances, int seed, int standbys)

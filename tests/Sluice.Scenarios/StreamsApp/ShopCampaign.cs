@@ -1,11 +1,9 @@
-using Sluice.Scenarios;
-
-namespace Sluice.StreamsCampaign;
+namespace Sluice.Scenarios.StreamsApp;
 
 /// <summary>Sets up three nodes and three instances for a <see cref="ShopRun"/>: <c>./campaign streams-app</c>.</summary>
-internal static class Program
+internal static class ShopCampaign
 {
-    private static async Task<int> Main(string[] words)
+    public static async Task<int> RunAsync(string[] words)
     {
         string program = SluiceProgram.Path, instance = Path.Combine(AppContext.BaseDirectory, "Sluice.StreamsInstance"), store = "mixed";
         Dictionary<string, int> numbers = new()

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>Lets clients write and read while faults hit the nodes, and checks afterwards that the cluster has kept its promises.</summary>
 internal sealed class ChaosRun : IDisposable

@@ -1,4 +1,6 @@
-namespace Sluice.StreamsCampaign;
+using Sluice.StreamsInstance;
+
+namespace Sluice.Scenarios.StreamsApp;
 
 /// <summary>Writes 200 orders a second and the payments of most, and gives the committed results to the ledger.</summary>
 internal sealed class Traffic(KafkaClient kafka, Ledger ledger, Random random)

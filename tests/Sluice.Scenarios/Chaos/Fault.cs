@@ -1,4 +1,4 @@
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>What happens to a node.</summary>
 internal enum FaultKind

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
+
+namespace Sluice.Scenarios.Chaos;
+
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
-
-namespace Sluice.Chaos;
 
 /// <summary>Three combined nodes, each a process with a network of its own, and a topic that has a replica on each.</summary>
 internal sealed class ChaosCluster : IDisposable

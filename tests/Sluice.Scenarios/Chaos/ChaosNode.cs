@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>One node of the cluster: its folder and its process.</summary>
 internal sealed class ChaosNode(int id, string folder) : NodeProcess(id, port: 9092, folder: folder)

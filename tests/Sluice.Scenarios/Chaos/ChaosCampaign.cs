@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>Runs faults against a cluster of three real nodes: <c>./campaign chaos</c>.</summary>
-internal static class Program
+internal static class ChaosCampaign
 {
-    private static int Main(string[] words)
+    public static int Run(string[] words)
     {
         int rounds = 20, seed = Random.Shared.Next(), sessionTimeoutMs = 0;
         for (int i = 0; i < words.Length; i += 2)

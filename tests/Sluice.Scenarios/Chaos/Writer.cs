@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using Confluent.Kafka;
 
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
+
+using Confluent.Kafka;
 
 /// <summary>
 /// An idempotent producer that writes numbered records to all partitions. It never gives up, so each failure is a violation.

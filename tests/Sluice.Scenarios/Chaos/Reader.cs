@@ -1,6 +1,6 @@
-using Confluent.Kafka;
+namespace Sluice.Scenarios.Chaos;
 
-namespace Sluice.Chaos;
+using Confluent.Kafka;
 
 /// <summary>Reads all partitions from the beginning.</summary>
 internal sealed class Reader : IDisposable

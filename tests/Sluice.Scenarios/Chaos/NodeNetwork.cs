@@ -1,4 +1,4 @@
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>
 /// Gives each node a network namespace with one interface. All interfaces are connected by a bridge, where the clients are. To lose packets

@@ -1,4 +1,4 @@
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>Waits for what the cluster must do by itself.</summary>
 internal static class Patience

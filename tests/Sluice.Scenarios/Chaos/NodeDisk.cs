@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>The disk of one node: an ext4 file system in a file, so that it can be filled or broken without harm to the machine.</summary>
 internal sealed partial class NodeDisk(string folder)

@@ -1,4 +1,6 @@
-namespace Sluice.StreamsCampaign;
+using Sluice.StreamsInstance;
+
+namespace Sluice.Scenarios.StreamsApp;
 
 /// <summary>Knows the results that each order must have, and throws at the first one that is wrong or comes twice.</summary>
 internal sealed class Ledger

@@ -1,7 +1,8 @@
 using System.Globalization;
-using Confluent.Kafka;
 
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
+
+using Confluent.Kafka;
 
 /// <summary>A record: the number of its writer, and its place among the records of that writer.</summary>
 internal readonly record struct WrittenRecord(int Writer, int Number, long Offset)

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Sluice.Chaos;
+namespace Sluice.Scenarios.Chaos;
 
 /// <summary>Remembers which records of a partition were acknowledged, and how long there were none.</summary>
 internal sealed class Acknowledgements
