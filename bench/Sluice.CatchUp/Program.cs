@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Sluice.CatchUp;
+using Sluice.TestKit;
 
 const string Usage = """
     Measures how fast a new follower copies a log from a leader that is far away. It needs Linux, unshare, ip and access to /dev/net/tun.
@@ -30,12 +31,19 @@ if (Environment.GetEnvironmentVariable(InsideVariable) is null)
 }
 
 int[] roundTrips = Numbers("--round-trips", "2,20");
-var line = new DelayLine();
+
+// This machine appears once more at the far address. Packets of the usual size would cost this program more time than the brokers.
+const int PacketBytes = 32 << 10;
+var line = new DelayLine(PacketBytes, swapsAddresses: true);
+line.Start();
+Command.Run("ip", "link", "set", "lo", "up");
+Command.Run("ip", "address", "add", $"{TwoBrokers.Near}/30", "dev", DelayLine.Device);
+Command.Run("ip", "link", "set", DelayLine.Device, "mtu", $"{PacketBytes}", "txqueuelen", "10000", "up");
 using var brokers = new TwoBrokers(args[0], args[1]);
 AppDomain.CurrentDomain.UnhandledException += (_, _) => brokers.Dispose();
 using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => brokers.Dispose());
 using var onTerminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => brokers.Dispose());
-brokers.Start(roundTrips is [0] ? DelayLine.Near : DelayLine.Far, [.. args.Skip(2).Where(static argument => argument.Contains('='))]);
+brokers.Start(roundTrips is [0] ? TwoBrokers.Near : TwoBrokers.Far, [.. args.Skip(2).Where(static word => word.Contains('='))]);
 Console.WriteLine("| Partitions | Round trip, ms | MiB/s | CPU-seconds of both brokers per GiB |\n|---|---|---|---|");
 foreach (int partitions in Numbers("--partitions", "1,16"))
 {

@@ -8,6 +8,9 @@ namespace Sluice.CatchUp;
 /// <param name="server">The program that formats and runs the brokers.</param>
 internal sealed class TwoBrokers(string sluice, string server) : IDisposable
 {
+    public const string Near = "10.9.0.1";
+    public const string Far = "10.9.0.2";
+
     public const string Bootstrap = "127.0.0.1:22511";
 
     private readonly List<Process> _processes = [];
@@ -28,7 +31,7 @@ internal sealed class TwoBrokers(string sluice, string server) : IDisposable
             [
                 $"node.id={id}",
                 $"process.roles={(id == 1 ? "broker,controller" : "broker")}",
-                $"listeners={clients},PEERS://{DelayLine.Near}:225{id}2{(id == 1 ? ",CONTROLLER://127.0.0.1:22513" : "")}",
+                $"listeners={clients},PEERS://{Near}:225{id}2{(id == 1 ? ",CONTROLLER://127.0.0.1:22513" : "")}",
                 $"advertised.listeners={clients},PEERS://{peerHost}:225{id}2",
                 "listener.security.protocol.map=CLIENTS:PLAINTEXT,PEERS:PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "inter.broker.listener.name=PEERS",

@@ -7,24 +7,22 @@ namespace Sluice.Scenarios;
 /// Takes three nodes from another release to this one and back, as docs/operate/upgrade.md says: <c>./campaign upgrade</c>. Producers, a
 /// group with members of both protocols and a transactional copier work all the time, and none of them may see an error.
 /// </summary>
-internal sealed class RollingUpgrade(string previous)
+internal sealed class RollingUpgrade(Campaign campaign)
 {
     private const int Writers = 4;
     private const int FirstPort = 29_100;
 
+    private readonly string _previous = campaign.File("--previous", "");
     private int _steps;
 
-    public async Task<int> RunAsync()
+    public async Task RunAsync()
     {
-        using var cluster = new ProcessCluster(previous, 3, FirstPort);
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => cluster.Kill();
+        int seed = campaign.Seed();
+        campaign.Begin();
+        var cluster = campaign.Own(new ProcessCluster(_previous, 3, FirstPort));
         await cluster.StartAsync("log.segment.bytes=1048576", "metadata.log.max.record.bytes.between.snapshots=4096");
         var scenario = new Scenario(PlayAsync) { Limit = TimeSpan.FromMinutes(10) };
-        IReadOnlyList<string> problems = await Program.PlayAsync(scenario, cluster, Random.Shared.Next());
-        Console.WriteLine(problems.Count == 0
-            ? "all promises kept"
-            : $"FAILED: {string.Join('\n', problems.Take(Program.MostProblems))}\nlogs: {string.Join(' ', cluster.KeepFiles())}");
-        return problems.Count == 0 ? 0 : 1;
+        campaign.Report(await ClientCampaign.PlayAsync(scenario, cluster, seed));
     }
 
     private async Task PlayAsync(ScenarioRun run)
@@ -40,8 +38,8 @@ internal sealed class RollingUpgrade(string previous)
         // After a kill, a release has to recover the files that the other one was writing.
         foreach (bool kills in (bool[])[false, true])
         {
-            foreach (NodeProcess node in run.Nodes) await ReplaceAsync(run, node, SluiceProgram.Path, kills);
-            foreach (NodeProcess node in run.Nodes) await ReplaceAsync(run, node, previous, kills);
+            foreach (NodeProcess node in run.Nodes) await ReplaceAsync(run, node, campaign.Program, kills);
+            foreach (NodeProcess node in run.Nodes) await ReplaceAsync(run, node, _previous, kills);
         }
         await run.WaitAsync();
         run.Expect((await run.Admin.ListScramCredentialsAsync(cancellationToken: run.End)).Count == _steps, "users were lost");

@@ -49,6 +49,11 @@ public class NodeProcess : ChildProcess
 
     public string SettingsFile => Path.Combine(Folder, "server.properties");
 
+    /// <summary>The words before the program, such as a command that enters a namespace.</summary>
+    public string[] Wrapper { get; set; } = [];
+
+    public string Host { get; init; } = "127.0.0.1";
+
     public int Port { get; }
 
     public int ControllerPort => Port + 2;
@@ -110,7 +115,7 @@ public class NodeProcess : ChildProcess
     });
 
     /// <summary>The address of a port after <see cref="Port"/>.</summary>
-    public string AddressOf(int offset) => $"127.0.0.1:{Port + offset}";
+    public string AddressOf(int offset) => $"{Host}:{Port + offset}";
 
     /// <summary>Writes the settings, and returns their file. They override those of a combined node, which name no quorum.</summary>
     public string Configure(IEnumerable<string> settings)
@@ -134,7 +139,7 @@ public class NodeProcess : ChildProcess
         // A JVM without memory would go on with some of its threads, so it is told to end.
         Variables["KAFKA_HEAP_OPTS"] = HeapMiB is null ? "-Xmx512M" : $"-Xmx{HeapMiB}m -XX:+ExitOnOutOfMemoryError";
         if (HeapMiB is { } limit) Variables["DOTNET_GCHeapHardLimit"] = $"{(long)limit << 20:X}"; // the native program ignores 0x…
-        Launch([Program, "kafka-server-start", SettingsFile, .. IsApache ? [] : Seams]);
+        Launch([.. Wrapper, Program, "kafka-server-start", SettingsFile, .. IsApache ? [] : Seams]);
     }
 
     public override void Dispose()

@@ -21,14 +21,26 @@ public class ProcessCluster(IEnumerable<NodeProcess> nodes) : IDisposable
 
     public IReadOnlyList<NodeProcess> Nodes { get; } = [.. nodes];
 
+    public virtual IReadOnlyList<NodeProcess> Brokers => Nodes;
+
+    public virtual IReadOnlyList<NodeProcess> Controllers => Nodes;
+
+    /// <summary>The limit of <see cref="WaitUntilAsync"/>.</summary>
+    public TimeSpan Patience { get; set; } = TimeSpan.FromMinutes(4);
+
+    /// <summary>The value of <c>--initial-controllers</c>.</summary>
+    public string Voters => string.Join(',', Controllers.Select(static node => node.Voter));
+
     /// <summary>The value of <c>bootstrap.servers</c> for clients that use no proxies.</summary>
-    public string Servers => string.Join(',', Nodes.Select(static node => node.Bootstrap));
+    public string Servers => string.Join(',', Brokers.Select(static node => node.Bootstrap));
 
-    /// <summary>The setting for a dynamic quorum of all nodes.</summary>
-    public string DynamicQuorum => $"controller.quorum.bootstrap.servers={string.Join(',', Nodes.Select(static node => node.Controller))}";
+    /// <summary>The setting for a dynamic quorum of all controllers.</summary>
+    public string DynamicQuorum =>
+        $"controller.quorum.bootstrap.servers={string.Join(',', Controllers.Select(static node => node.Controller))}";
 
-    /// <summary>The setting for a static quorum of all nodes.</summary>
-    public string StaticQuorum => $"controller.quorum.voters={string.Join(',', Nodes.Select(static one => $"{one.Id}@{one.Controller}"))}";
+    /// <summary>The setting for a static quorum of all controllers.</summary>
+    public string StaticQuorum =>
+        $"controller.quorum.voters={string.Join(',', Controllers.Select(static one => $"{one.Id}@{one.Controller}"))}";
 
     /// <summary>Manages the cluster. Nothing disturbs its connections.</summary>
     public IAdminClient Admin => LazyInitializer.EnsureInitialized(ref _kafka, CreateAdminClient).Admin;
@@ -62,14 +74,13 @@ public class ProcessCluster(IEnumerable<NodeProcess> nodes) : IDisposable
             $"transaction.state.log.replication.factor={count}", $"transaction.state.log.min.isr={(count + 1) / 2}",
             "transaction.state.log.num.partitions=4", "transaction.abort.timed.out.transaction.cleanup.interval.ms=500",
         ];
-        string voters = string.Join(',', Nodes.Select(static node => node.Voter));
         foreach (NodeProcess node in Nodes)
         {
             // Clients that begin at a proxy also find the other nodes behind their proxies.
             string direct = $"PLAINTEXT://{node.Bootstrap},CONTROLLER://{node.Controller}";
             string[] listeners =
                 [$"listeners={direct},PROXIED://{node.AddressOf(1)}", $"advertised.listeners={direct},PROXIED://{node.Proxy.Address}"];
-            node.Format([.. listeners, .. settings, .. moreSettings], "--initial-controllers", voters);
+            node.Format([.. listeners, .. settings, .. moreSettings], "--initial-controllers", Voters);
         }
         await HealAsync();
     }
@@ -91,6 +102,25 @@ public class ProcessCluster(IEnumerable<NodeProcess> nodes) : IDisposable
         {
             throw new TimeoutException($"{late.Message} See {string.Join(' ', KeepFiles())}.", late);
         }
+    }
+
+    /// <summary>Throws if the time is over, or if a node has ended by itself.</summary>
+    public Task WaitUntilAsync(string what, Func<Task<bool>> condition) => Until.ClusterSaysAsync(what, () =>
+    {
+        ThrowIfFailed();
+        return condition();
+    }, Patience);
+
+    public Task WaitUntilInSyncAsync() => WaitUntilAsync("all brokers work, and all replicas are in sync", async () =>
+        (await Admin.DescribeClusterAsync()).Brokers.Count(static broker => !broker.IsFenced) == Brokers.Count
+        && (await Admin.DescribeAllTopicsAsync()).SelectMany(static topic => topic.Partitions)
+            .All(static partition => partition.InSync.Count == partition.Replicas.Count));
+
+    public async Task<NodeProcess> FindActiveControllerAsync()
+    {
+        int id = 0;
+        await WaitUntilAsync("the quorum has a leader", async () => (id = (await Admin.DescribeMetadataQuorumAsync()).LeaderId) > 0);
+        return Nodes[id - 1];
     }
 
     /// <summary>Throws if a node has ended by itself.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Xunit;
 
 namespace Sluice.OperationsTests.Kubernetes;
@@ -9,20 +8,15 @@ internal sealed class SteadyWriter
     public const string Topic = "orders";
     public const int Partitions = 10;
 
+    private readonly JudgedTopic _topic = new(Topic, Partitions, PlannedRecord.LeastBytes) { RoundRecords = 2, PauseMs = 200 };
     private volatile bool _isStopping;
 
-    public SteadyWriter(KafkaClient client) => Work = Task.Run(async () =>
-    {
-        await using var producer = client.CreateProducer<string, string>(new ProducerConfig { Acks = Acks.All });
-        Task writing = WriteAsync(producer), watching = WatchAsync(client.Admin);
-        await await Task.WhenAny(writing, watching);
-        await Task.WhenAll(writing, watching);
-    });
+    public SteadyWriter(KafkaClient client) => Work = _topic.WriteDuringAsync(client, () => WatchAsync(client.Admin));
 
     /// <summary>Ends early only if a write has failed, or would have without retries.</summary>
     public Task Work { get; }
 
-    public int Written { get; private set; }
+    public int Written => _topic.Judge.Acknowledged;
 
     public Task StopAsync()
     {
@@ -30,25 +24,7 @@ internal sealed class SteadyWriter
         return Work;
     }
 
-    /// <summary>Checks that each number is there once.</summary>
-    public async Task ReadBackAsync(KafkaClient client)
-    {
-        await using var consumer = client.CreateConsumer<string, string>();
-        consumer.Assign([.. Enumerable.Range(0, Partitions).Select(static i => new TopicPartitionOffset(Topic, i, Offset.Beginning))]);
-        List<int> numbers = [];
-        while (await consumer.ConsumeOneAsync(TimeSpan.FromSeconds(numbers.Count < Written ? 120 : 1)) is { } record)
-            numbers.Add(int.Parse(record.Value!, CultureInfo.InvariantCulture));
-        Assert.Equal(Enumerable.Range(0, Written), numbers.Order());
-    }
-
-    private async Task WriteAsync(IProducer<string, string> producer)
-    {
-        for (; !_isStopping; await Task.Delay(200))
-        {
-            await Task.WhenAll(Enumerable.Range(Written, 20).Select(i => producer.ProduceAsync(Topic, $"{i}", $"{i}").AsTask()));
-            Written += 20;
-        }
-    }
+    public Task ReadBackAsync(KafkaClient client) => _topic.VerifyAsync(client);
 
     private async Task WatchAsync(IAdminClient admin)
     {

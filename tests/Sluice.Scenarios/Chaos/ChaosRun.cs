@@ -1,101 +1,129 @@
-using System.Diagnostics;
+using Xunit;
 
 namespace Sluice.Scenarios.Chaos;
 
-/// <summary>Lets clients write and read while faults hit the nodes, and checks afterwards that the cluster has kept its promises.</summary>
-internal sealed class ChaosRun : IDisposable
+/// <summary>Lets clients write and read while faults hit three nodes, and checks their promises: <c>./campaign chaos</c>.</summary>
+internal sealed class ChaosRun(NamespaceCluster cluster, NodeDisk[] disks, ChaosLoad load)
 {
-    private const int WriterCount = 3;
+    /// <summary>The exit code of a process that got SIGTERM before it could handle signals, because it had only just started.</summary>
+    private const int EndedBySignal = 128 + 15;
 
-    private readonly ChaosCluster _cluster;
-    private readonly ClientLog _log;
-    private readonly Acknowledgements[] _partitions =
-        [.. Enumerable.Range(0, ChaosCluster.PartitionCount).Select(static _ => new Acknowledgements())];
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    private readonly Writer[] _writers;
-    private readonly Reader _reader;
-    private readonly SortedDictionary<string, List<double>> _gaps = [];
-
-    public ChaosRun(ChaosCluster cluster)
+    public static async Task RunAsync(Campaign campaign)
     {
-        _cluster = cluster;
-        _log = new ClientLog(cluster.ClientLog);
-        _writers = [.. Enumerable.Range(0, WriterCount).Select(number => new Writer(number, _partitions, _log))];
-        _reader = new Reader("reader", _log);
+        Fault[] faults = Fault.Draw(new Random(campaign.Seed()), campaign.Number("--rounds", 20));
+        string[] timeouts = campaign.Number("--session-timeout", 0) is > 0 and int ms
+            ? [$"broker.session.timeout.ms={ms}", $"broker.heartbeat.interval.ms={ms / 4}", $"replica.lag.time.max.ms={ms * 2}"]
+            : [];
+        var cluster = campaign.Own(new NamespaceCluster(campaign.Program, campaign.BeginIsolated(), count: 3) { Patience = Patience });
+        NodeDisk[] disks = [.. cluster.All.Select(static node => new NodeDisk(node.Folder))];
+        foreach ((NamespaceNode node, NodeDisk disk) in cluster.All.Zip(disks))
+        {
+            campaign.Defer(disk.Unmount);
+            disk.Create();
+            node.OwnSettings = [$"log.dirs={disk.Root}/data"];
+        }
+        campaign.Defer(cluster.Kill);
+        await cluster.FoundAsync(["log.segment.bytes=1048576", .. timeouts]);
+        await cluster.Admin.EnsureTopicAsync(ChaosLoad.Topic, ChaosLoad.Partitions);
+        using (var load = new ChaosLoad(cluster, campaign.Own(new LibrdkafkaLibrary(cluster.Connection, cluster.Folder))))
+            await load.RunDuringAsync(() => new ChaosRun(cluster, disks, load).PlayAsync(faults));
+        foreach (NodeProcess node in cluster.Nodes) ShutDown(node);
+        campaign.Report([.. ReplicaFiles.Compare(cluster, ChaosLoad.Topic)]);
     }
 
-    public void Run(Fault[] faults)
+    private static void ShutDown(NodeProcess node)
     {
-        WaitUntilWritable();
-        for (int i = 0; i < faults.Length; i++)
+        node.ThrowIfFailed();
+        int code = node.Stop(Patience);
+        Assert.True(code is 0 or EndedBySignal, $"{node.Name} ended with exit code {code} after SIGTERM");
+    }
+
+    private async Task PlayAsync(Fault[] faults)
+    {
+        await load.WaitUntilWritableAsync();
+        List<(string Fault, double Gap)> rounds = [];
+        foreach (Fault fault in faults)
         {
-            Console.Write($"{DateTime.UtcNow:HH:mm:ss.fff} round {i + 1}: {faults[i]}");
-            RunRound(faults[i]);
+            Console.Write($"{DateTime.UtcNow:HH:mm:ss.fff} round {rounds.Count + 1}: {fault}");
+            rounds.Add(await PlayAsync(fault));
         }
-        Finish();
         Console.WriteLine("Longest time without an acknowledgement:");
-        foreach ((string fault, List<double> gaps) in _gaps)
+        foreach (IGrouping<string, double> kind in rounds.Order().GroupBy(static round => round.Fault, static round => round.Gap))
         {
-            gaps.Sort();
-            Console.WriteLine($"{fault}: {gaps.Count} times; median {gaps[gaps.Count / 2]:0.0} s, longest {gaps[^1]:0.0} s");
+            double[] gaps = [.. kind];
+            Console.WriteLine($"{kind.Key}: {gaps.Length} times; median {gaps[gaps.Length / 2]:0.0} s, longest {gaps[^1]:0.0} s");
         }
-        Console.WriteLine($"{faults.Length} rounds, {_partitions.Sum(static one => one.Count)} records: all promises kept");
     }
 
-    public void Dispose()
+    private async Task<(string Fault, double Gap)> PlayAsync(Fault fault)
     {
-        foreach (Writer writer in _writers) writer.Dispose();
-        _reader.Dispose();
-        _log.Dispose();
+        if (fault.BeginsInSync) await cluster.WaitUntilInSyncAsync();
+        foreach (Waits partition in load.Gaps) partition.ForgetEnded();
+        Dictionary<int, FaultKind> hits = new() { [await FindAsync(fault.Victim)] = fault.Kind };
+        if (fault.Second is { } second) hits.TryAdd(await FindAsync(second.Victim), second.Kind);
+        foreach ((int node, FaultKind kind) in hits) await BeginAsync(kind, cluster[node]);
+        await Task.Delay(fault.LastsMs);
+        foreach ((int node, FaultKind kind) in hits) End(kind, cluster[node]);
+        await load.WaitUntilWritableAsync();
+        double[] gaps = [.. load.Gaps.Select(static partition => partition.Longest.TotalSeconds)];
+        Console.WriteLine($": node {string.Join(" and ", hits.Keys)}: {string.Join(' ', gaps.Select(static gap => $"{gap:0.0}"))} s");
+        return (hits.Count > 1 ? "two faults" : $"{fault.Kind} {(fault.Victim >= Victim.Node1 ? "a node" : fault.Victim)}", gaps.Max());
     }
 
-    private void RunRound(Fault fault)
+    private async Task<int> FindAsync(Victim victim) => victim switch
     {
-        if (fault.BeginsInSync) _cluster.WaitUntilInSync();
-        foreach (Acknowledgements partition in _partitions) partition.TakeLongestGap();
-        ChaosNode node = _cluster.Find(fault.Victim);
-        ChaosNode? second = fault.Second is null ? null : _cluster.Find(fault.Second.Victim);
-        if (second == node) second = null;
-        _cluster.Begin(fault.Kind, node);
-        if (second is not null) _cluster.Begin(fault.Second!.Kind, second);
-        Thread.Sleep(fault.LastsMs);
-        _cluster.End(fault.Kind, node);
-        if (second is not null) _cluster.End(fault.Second!.Kind, second);
-        WaitUntilWritable();
-        double[] gaps = [.. _partitions.Select(static one => one.TakeLongestGap().TotalSeconds)];
-        string nodes = second is null ? $"node {node.Id}" : $"nodes {node.Id} and {second.Id}";
-        Console.WriteLine($": {nodes}: {string.Join(' ', gaps.Select(static gap => $"{gap:0.0}"))} s");
-        string name = second is null ? $"{fault.Kind} {(fault.Victim >= Victim.Node1 ? "a node" : fault.Victim)}" : "two faults";
-        if (!_gaps.TryGetValue(name, out List<double>? known)) _gaps[name] = known = [];
-        known.Add(gaps.Max());
+        Victim.Leader => (await cluster.Admin.DescribeTopicAsync(ChaosLoad.Topic)).Partitions[0].Leader ?? 1,
+        Victim.Controller => (await cluster.FindActiveControllerAsync()).Id,
+        _ => victim - Victim.Node1 + 1,
+    };
+
+    private async Task BeginAsync(FaultKind kind, NodeProcess node)
+    {
+        if (kind == FaultKind.Kill) node.Kill();
+        else if (kind == FaultKind.Restart) ShutDown(node);
+        else if (kind == FaultKind.Pause) node.Pause();
+        else if (kind == FaultKind.FullDisk) disks[node.Id - 1].Fill();
+        else if (kind == FaultKind.FailingDisk) disks[node.Id - 1].Break();
+        else if (kind == FaultKind.RollingRestart) await RestartAllAsync();
+        else Cut(kind, node.Id, isLost: true);
     }
 
-    /// <summary>Waits until all partitions accept new records.</summary>
-    private void WaitUntilWritable()
+    private void End(FaultKind kind, NodeProcess node)
     {
-        long now = Stopwatch.GetTimestamp();
-        Patience.WaitUntil("all partitions accept records", () =>
+        if (kind is FaultKind.Kill or FaultKind.Restart) node.Start();
+        else if (kind == FaultKind.Pause) node.Continue();
+        else if (kind == FaultKind.FullDisk) RestartAfter(disks[node.Id - 1].Free, node);
+        else if (kind == FaultKind.FailingDisk) RestartAfter(disks[node.Id - 1].Repair, node);
+        else if (kind != FaultKind.RollingRestart) Cut(kind, node.Id, isLost: false);
+    }
+
+    /// <summary>A node ends by itself when a write to its only disk fails, but it may not have written yet.</summary>
+    private static void RestartAfter(Action repair, NodeProcess node)
+    {
+        node.Kill();
+        repair();
+        node.Start();
+    }
+
+    private async Task RestartAllAsync()
+    {
+        foreach (NodeProcess node in cluster.Nodes)
         {
-            _cluster.CheckNodesRun();
-            foreach (Writer writer in _writers) writer.Check();
-            _reader.Check();
-            return _partitions.All(one => one.HasOneSentAfter(now));
-        });
-    }
-
-    private void Finish()
-    {
-        foreach (Writer writer in _writers) writer.Finish();
-        _cluster.WaitUntilInSync();
-        List<WrittenRecord>[] seen = _reader.Finish(), all;
-        using (var last = new Reader("last-reader", _log)) all = last.Finish();
-        string[] problems = [.. _partitions.SelectMany((one, i) => one.Compare(all[i]).Select(problem => $"partition {i}: {problem}"))];
-        if (problems.Length > 0) throw new ViolationException($"{problems.Length} problems\n{string.Join('\n', problems.Take(20))}");
-        for (int i = 0; i < all.Length; i++)
-        {
-            if (!seen[i].SequenceEqual(all[i])) throw new ViolationException($"partition {i} was read differently before");
+            await cluster.WaitUntilInSyncAsync();
+            ShutDown(node);
+            node.Start();
         }
-        _cluster.StopNodes();
-        _cluster.CompareLogs();
+    }
+
+    private void Cut(FaultKind kind, int node, bool isLost)
+    {
+        IEnumerable<int> others = cluster.Nodes.Select(static other => other.Id).Except([node]);
+        foreach (int other in kind == FaultKind.Isolate ? others.Append(NodeNetwork.Clients) : others)
+        {
+            if (kind != FaultKind.LoseReceived) NodeNetwork.Lose(node, other, isLost);
+            if (kind != FaultKind.LoseSent) NodeNetwork.Lose(other, node, isLost);
+        }
     }
 }

@@ -15,7 +15,21 @@ internal sealed class DamageRun(ProcessCluster cluster, Random random)
     /// <summary>All replicas have the records below these offsets, and the groups have read them.</summary>
     private Dictionary<TopicPartition, long> _settled = [];
 
-    public async Task RunAsync(int rounds)
+    /// <summary><c>./campaign damage</c></summary>
+    public static async Task RunAsync(Campaign campaign)
+    {
+        (int rounds, int seed, int port) = (campaign.Number("--rounds", 100), campaign.Seed(), campaign.Port(29_000));
+        campaign.Begin();
+        var cluster = campaign.Own(new ProcessCluster(campaign.Program, 3, port) { Patience = Patience });
+        await cluster.StartAsync(
+            "log.roll.ms=5000", "log.roll.jitter.ms=2000", "log.index.interval.bytes=1024", "log.segment.delete.delay.ms=100",
+            "log.cleaner.backoff.ms=1000", "log.cleaner.min.cleanable.ratio=0.2", "log.initial.task.delay.ms=0",
+            "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", "auto.leader.rebalance.enable=false",
+            "sluice.log.scrub.max.bytes.per.second=1000000000");
+        await new DamageRun(cluster, new Random(seed)).RunAsync(rounds);
+    }
+
+    private async Task RunAsync(int rounds)
     {
         await using var load = new DamageLoad(cluster);
         await load.StartAsync();
@@ -71,7 +85,7 @@ internal sealed class DamageRun(ProcessCluster cluster, Random random)
 
     private async Task SettleAsync(DamageLoad load)
     {
-        await UntilAsync("all partitions have new records", async () =>
+        await cluster.WaitUntilAsync("all partitions have new records", async () =>
         {
             var ends = await cluster.Admin.ListOffsetsAsync(DamageLoad.Partitions, OffsetSpec.Latest);
             var next = DamageLoad.Partitions.Zip(ends, static (one, end) => (one, end.EnsureSuccess().Offset.Value)).ToDictionary();
@@ -80,14 +94,14 @@ internal sealed class DamageRun(ProcessCluster cluster, Random random)
             return true;
         });
         await WaitUntilInSyncAsync();
-        await UntilAsync("the groups have read on", () => load.HaveReadAsync(_settled));
+        await cluster.WaitUntilAsync("the groups have read on", () => load.HaveReadAsync(_settled));
     }
 
     private async Task WaitUntilInSyncAsync()
     {
         foreach (string topic in DamageLoad.Partitions.Select(static one => one.Topic).Distinct())
         {
-            await UntilAsync($"all replicas of {topic} are in sync", async () =>
+            await cluster.WaitUntilAsync($"all replicas of {topic} are in sync", async () =>
                 (await cluster.Admin.DescribeTopicAsync(topic)).Partitions.All(static one => one is { InSync.Count: 3, Offline: [] }));
         }
     }
@@ -102,12 +116,6 @@ internal sealed class DamageRun(ProcessCluster cluster, Random random)
         Assert.True(difference is null, difference);
         await load.ReadAsync(partition, _settled);
     }
-
-    private Task UntilAsync(string what, Func<Task<bool>> condition) => Until.ClusterSaysAsync(what, () =>
-    {
-        cluster.ThrowIfFailed();
-        return condition();
-    }, Patience);
 
     private int CountLines(string text) =>
         cluster.Nodes.Sum(node => node.Lines.Count(line => line.Contains(text, StringComparison.Ordinal)));

@@ -7,7 +7,7 @@ namespace Sluice.Scenarios.Everyday;
 /// they are left alone and measured. The first problem ends the run.
 /// </summary>
 internal sealed class EverydayRun(
-    ProcessCluster cluster, Restarts restarts, PacedLoad load, Readers readers, RecordBook book, EverydayOptions options)
+    ProcessCluster cluster, Restarts restarts, PacedLoad load, Readers readers, RecordJudge judge, EverydayOptions options)
 {
     private const int Samples = 60;
 
@@ -24,14 +24,14 @@ internal sealed class EverydayRun(
         using var abort = new CancellationTokenSource();
         Task play = GuardAsync(PlayAsync(abort.Token));
         var producers = new Progress();
-        while (!play.IsCompleted && book.ReadProblems().Length == 0)
+        while (!play.IsCompleted && judge.Problems.Count == 0)
         {
             await Task.Delay(1_000);
-            if (restarts.FindEnded() is { } ended) book.Fail($"node {ended.Id} has ended by itself");
+            if (restarts.FindEnded() is { } ended) judge.Fail($"node {ended.Id} has ended by itself");
             if (restarts.IsUnderWay) continue;
             readers.FindStalls();
-            if (producers.IsStalled(book.Unacknowledged > 0, book.Acknowledged))
-                book.Fail($"for {Progress.MostIdleLooks} s none of {book.Unacknowledged} records was acknowledged");
+            if (producers.IsStalled(judge.Pending > 0, judge.Acknowledged))
+                judge.Fail($"for {Progress.MostIdleLooks} s none of {judge.Pending} records was acknowledged");
         }
         await abort.CancelAsync();
         await play;
@@ -45,8 +45,8 @@ internal sealed class EverydayRun(
         }
         catch (Exception failure)
         {
-            bool isAborted = failure is OperationCanceledException && book.ReadProblems().Length > 0;
-            if (!isAborted) book.Fail(failure.ToString());
+            bool isAborted = failure is OperationCanceledException && judge.Problems.Count > 0;
+            if (!isAborted) judge.Fail(failure.ToString());
         }
     }
 
@@ -59,12 +59,11 @@ internal sealed class EverydayRun(
         await stopWriting.CancelAsync();
         await writing.WaitAsync(SluiceProgram.Patience, CancellationToken.None); // a burst must not outlive its producers
         abort.ThrowIfCancellationRequested();
-        while (book.Unacknowledged > 0) await Task.Delay(200, abort);
+        while (judge.Pending > 0) await Task.Delay(200, abort);
         await readers.CatchUpAsync(abort);
-        book.CheckWhole();
         Report.InsertRange(0,
         [
-            $"{PacedLoad.Producers} producers wrote {book.Acknowledged:N0} records with {load.Bytes / 1_000_000:N0} MB to "
+            $"{PacedLoad.Producers} producers wrote {judge.Acknowledged:N0} records with {load.Bytes / 1_000_000:N0} MB to "
             + $"{options.Layout.Partitions:N0} partitions in {_clock.Elapsed.TotalMinutes:0.0} min; {load.LargeRecords} had nearly 1 MB",
             $"{readers.Kinds.Length} readers followed them, {readers.Kinds.Length * options.LateRounds} came late, "
             + $"and there were {cluster.Nodes.Count * options.RestartRounds} restarts",
@@ -107,7 +106,7 @@ internal sealed class EverydayRun(
         Report.AddRange(nodes.Select(static node => $"    {node}"));
         Report.Add($"growth counts if it goes on through the thirds, and exceeds {NodeSamples.HeapAllowanceMiB} MiB of heap, "
             + $"{NodeSamples.MemoryAllowanceMiB} MiB resident or {NodeSamples.DescriptorAllowance} descriptors");
-        foreach (string problem in nodes.SelectMany(static node => node.FindProblems())) book.Fail(problem);
+        foreach (string problem in nodes.SelectMany(static node => node.FindProblems())) judge.Fail(problem);
     }
 
     /// <summary>Late readers never overlap, because one would bring the records into the cache at which another is stuck.</summary>
@@ -120,7 +119,7 @@ internal sealed class EverydayRun(
         {
             await WaitUntilAsync(options.Whole * (turn + 1) / (count + 1), abort);
             await PageCache.DropAsync(cluster.Nodes);
-            (IClientLibrary library, bool hasSmallLimits) = kinds[turn % kinds.Length];
+            (ClientLibrary library, bool hasSmallLimits) = kinds[turn % kinds.Length];
             TimeSpan start = _clock.Elapsed;
             (string name, long records) = await readers.ReadLateAsync(library, hasSmallLimits, abort);
             Say($"{name} has read {records:N0} records", start);

@@ -12,8 +12,5 @@ internal sealed record Layout(int Partitions)
 
     public static TopicPartition Find(int number) => new($"{Prefix}{number / PartitionsPerTopic}", number % PartitionsPerTopic);
 
-    public static int NumberOf(string topic, int partition) =>
-        (int.Parse(topic.AsSpan(Prefix.Length), provider: null) * PartitionsPerTopic) + partition;
-
     public int SizeOf(int topic) => Math.Min(PartitionsPerTopic, Partitions - (topic * PartitionsPerTopic));
 }

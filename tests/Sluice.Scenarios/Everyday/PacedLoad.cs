@@ -4,7 +4,7 @@ namespace Sluice.Scenarios.Everyday;
 /// Lets each producer go round the partitions of one topic. All write in the same short burst, so that followers and consumers wake up
 /// seldom, and the campaign needs little of the machine.
 /// </summary>
-internal sealed class PacedLoad(IReadOnlyList<IClientLibrary> libraries, Layout layout, RecordBook book, Random random)
+internal sealed class PacedLoad(IReadOnlyList<ClientLibrary> libraries, Layout layout, RecordJudge judge, Random random)
 {
     public const int Producers = 200;
 
@@ -18,6 +18,10 @@ internal sealed class PacedLoad(IReadOnlyList<IClientLibrary> libraries, Layout 
 
     /// <summary>With more records under way, a burst is left out. So a slow machine gets less load.</summary>
     private const int MostUnacknowledged = 5 * Producers * RecordsPerProducer;
+
+    /// <summary>The campaign finds a stall long before producers give up.</summary>
+    private static readonly string[] Settings =
+        ["enable.idempotence=true", "compression.type=none", "delivery.timeout.ms=1200000", "max.block.ms=1200000"];
 
     private readonly int[] _next = [.. Enumerable.Range(0, Producers).Select(_ => random.Next(Layout.PartitionsPerTopic))];
     private volatile TaskCompletionSource _burst = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -33,7 +37,7 @@ internal sealed class PacedLoad(IReadOnlyList<IClientLibrary> libraries, Layout 
     {
         while (!stop.IsCancellationRequested)
         {
-            if (book.Unacknowledged <= MostUnacknowledged) await SendBurstAsync();
+            if (judge.Pending <= MostUnacknowledged) await SendBurstAsync();
             await Task.Delay(PauseMs, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -56,6 +60,7 @@ internal sealed class PacedLoad(IReadOnlyList<IClientLibrary> libraries, Layout 
         int topic = producer % layout.Topics;
         int partition = (topic * Layout.PartitionsPerTopic) + (turn % layout.SizeOf(topic));
         Bytes += bytes;
-        return libraries[producer / layout.Topics % libraries.Count].SendAsync(book.Plan(producer, partition, bytes));
+        PlannedRecord record = judge.Plan($"producer-{producer}", Layout.Find(partition), bytes);
+        return libraries[producer / layout.Topics % libraries.Count].SendAsync(record, Settings, judge.NoteOutcome);
     }
 }

@@ -7,7 +7,7 @@ namespace Sluice.Scenarios.ExactlyOnce;
 /// Sends numbered records through two stages of copiers. They are written in portions, and each portion meets one fault, just after a
 /// copier has said that it has a transaction open. So the number of faults doesn't depend on the speed of the machine.
 /// </summary>
-internal sealed class PipelineRun(PipelineOptions options, ProcessCluster cluster, ClientProcesses clients)
+internal sealed class PipelineRun(ProcessCluster cluster, ClientProcesses clients, int records, int seed)
 {
     public const int RecordsPerFault = 10_000;
     public const int Partitions = 6;
@@ -17,31 +17,46 @@ internal sealed class PipelineRun(PipelineOptions options, ProcessCluster cluste
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    private readonly Random _random = new(options.Seed);
+    private readonly Random _random = new(seed);
     private readonly List<Copier> _copiers = [];
     private volatile Action<Copier>? _onOpen;
     private volatile int _arrived;
     private Process? _reader;
 
-    public async Task RunAsync()
+    /// <summary><c>./campaign exactly-once</c></summary>
+    public static async Task RunAsync(Campaign campaign)
+    {
+        (int records, int seed, int port) = (campaign.Number("--records", 500_000, RecordsPerFault), campaign.Seed(), campaign.Port());
+        int version = campaign.Number("--transaction-version", 2, least: 1, most: 2);
+        string copiers = campaign.Choice("--copiers", "mixed", "java", "sluice");
+        Needs.Kafka();
+        campaign.Begin();
+        var cluster = campaign.Own(new ProcessCluster(campaign.Program, 3, port) { Patience = Patience });
+        await cluster.StartAsync("log.segment.bytes=1048576");
+        Dictionary<string, short> older = new() { ["transaction.version"] = 1 };
+        if (version == 1) await cluster.Admin.UpdateFeaturesAsync(older, FeatureChange.SafeDowngrade);
+        await new PipelineRun(cluster, campaign.Own(new ClientProcesses("ExactlyOnce")), records, seed).RunAsync(copiers);
+    }
+
+    private async Task RunAsync(string copiers)
     {
         for (int stage = 0; stage <= Stages; stage++) await cluster.Admin.CreateTopicAsync($"records-{stage}", Partitions);
         for (int i = 0; i < Stages * CopiersPerStage; i++)
         {
-            bool isJava = options.Copiers == "mixed" ? i % 2 == 0 : options.Copiers == "java";
+            bool isJava = copiers == "mixed" ? i % 2 == 0 : copiers == "java";
             _copiers.Add(new Copier(1 + (i / CopiersPerStage), isJava, $"{(isJava ? "java" : "sluice")}-{i}"));
         }
         _reader = clients.Start(
             "reader", true, ["Audit", cluster.Servers], line => _arrived = int.Parse(line, CultureInfo.InvariantCulture));
 
         PipelineFault[] kinds = Enum.GetValues<PipelineFault>();
-        PipelineFault[] faults = [.. Enumerable.Range(0, options.Records / RecordsPerFault).Select(i => kinds[i % kinds.Length])];
+        PipelineFault[] faults = [.. Enumerable.Range(0, records / RecordsPerFault).Select(i => kinds[i % kinds.Length])];
         _random.Shuffle(faults);
         await WriteAndDisturbAsync(faults);
         Console.WriteLine(string.Join(", ", faults.Order().CountBy(static fault => fault).Select(static one => $"{one.Value} {one.Key}")));
 
         clients.Kill();
-        Process audit = clients.Start("audit", true, ["Audit", cluster.Servers, $"{options.Records}"], Console.WriteLine);
+        Process audit = clients.Start("audit", true, ["Audit", cluster.Servers, $"{records}"], Console.WriteLine);
         await audit.WaitForExitAsync().WaitAsync(5 * Patience);
         if (audit.ExitCode != 0) throw new InvalidOperationException("The audit has failed.");
     }
@@ -61,7 +76,7 @@ internal sealed class PipelineRun(PipelineOptions options, ProcessCluster cluste
         await WaitAsync("the first records have arrived", () => _arrived == written);
         for (int i = 0; i < faults.Length; i++)
         {
-            int stage = 1 + _random.Next(Stages), end = (int)((long)options.Records * (i + 1) / faults.Length);
+            int stage = 1 + _random.Next(Stages), end = (int)((long)records * (i + 1) / faults.Length);
             Func<Copier, int>? findNode = await AimAsync(faults[i], stage);
             Task<Copier> opened = WatchForTransaction(stage);
             Task writing = WriteAsync(producer, written, end);
@@ -117,15 +132,12 @@ internal sealed class PipelineRun(PipelineOptions options, ProcessCluster cluste
     {
         node.Kill();
         await Task.Delay(_random.Next(1_500));
-        CheckNodes(killed: node);
+        cluster.ThrowIfFailed();
         await cluster.HealAsync();
-        using var limit = new CancellationTokenSource(Patience);
-        while ((await cluster.Admin.DescribeAllTopicsAsync(limit.Token)).Any(LacksReplica)) await Task.Delay(100, limit.Token);
+        await cluster.WaitUntilInSyncAsync();
 
         // Otherwise the node that was spared for longest would lead everything.
-        await cluster.Admin.ElectLeadersAsync(cancellationToken: limit.Token);
-
-        static bool LacksReplica(TopicDescription topic) => topic.Partitions.Any(static one => one.InSync.Count < one.Replicas.Count);
+        await cluster.Admin.ElectLeadersAsync();
     }
 
     private async Task DisturbAsync(Copier copier, PipelineFault fault)
@@ -150,19 +162,13 @@ internal sealed class PipelineRun(PipelineOptions options, ProcessCluster cluste
         ["Copier", cluster.Servers, $"{copier.Stage}", copier.TransactionalId],
         _ => _onOpen?.Invoke(copier));
 
-    private void CheckNodes(NodeProcess? killed = null)
-    {
-        if (cluster.Nodes.FirstOrDefault(node => node != killed && !node.IsRunning) is { } ended)
-            throw new InvalidOperationException($"Node {ended.Id} has ended by itself.");
-    }
-
     /// <summary>Waits for a condition, and meanwhile starts the copiers that are not running, as a supervisor would.</summary>
     private async Task WaitAsync(string what, Func<bool> condition, Task? wakeUp = null)
     {
         long start = Stopwatch.GetTimestamp();
         while (!condition())
         {
-            CheckNodes();
+            cluster.ThrowIfFailed();
             if (_reader!.HasExited) throw new InvalidOperationException("The reader of the last topic has failed.");
             if (Stopwatch.GetElapsedTime(start) > Patience) throw new TimeoutException($"{Patience} was not enough until {what}.");
             foreach (Copier copier in _copiers.Where(static one => one.Process is not { HasExited: false })) Start(copier);

@@ -9,15 +9,31 @@ internal sealed class GrowRun(Machines machines, KafkaClient kafka)
     private const int Replicas = 3;
     private const double MaxDifference = 0.15;
 
-    private readonly SteadyLoad _load = new(kafka);
+    /// <summary><c>./campaign grow</c></summary>
+    public static async Task RunAsync(Campaign campaign)
+    {
+        var random = new Random(campaign.Seed());
+        var machines = campaign.Own(new Machines(campaign.Program, campaign.BeginIsolated()));
+        await using KafkaClient kafka = machines.Found(1, 2, 3);
+        machines.Run("health", "--exit-when-healthy");
 
-    public async Task RunAsync(Random random)
+        // The sizes differ, so that equal numbers of replicas are not enough for equal bytes.
+        JudgedTopic large = new("large", 15, 8000) { PauseMs = 250 }, small = new("small", 16, 200) { PauseMs = 250 };
+        foreach (JudgedTopic topic in (JudgedTopic[])[large, small])
+        {
+            await kafka.Admin.CreateTopicAsync(topic.Name, topic.Partitions);
+            await topic.WriteAsync(kafka, rounds: 200);
+        }
+        await large.WriteDuringAsync(kafka, () => small.WriteDuringAsync(kafka, () => new GrowRun(machines, kafka).PlayAsync(random)));
+        await large.VerifyAsync(kafka);
+        await small.VerifyAsync(kafka);
+    }
+
+    private async Task PlayAsync(Random random)
     {
         int[] nodes = [1, 2, 3, 4, 5];
         random.Shuffle(nodes);
         (int killed, int removed, int wiped) = (nodes[0], nodes[1], nodes[2]);
-        machines.Run("health", "--exit-when-healthy");
-        await _load.StartAsync();
 
         machines.Add(4, 5);
         await SettleAsync("grown", nodes, voters: 5);
@@ -36,7 +52,6 @@ internal sealed class GrowRun(Machines machines, KafkaClient kafka)
         machines.ReplaceDisk(wiped);
         await SettleAsync($"disk of node {wiped} replaced", nodes[2..], voters: 3);
         machines.Run("health", "--exit-when-healthy");
-        Console.WriteLine($"{await _load.FinishAsync()} records were written and read; none failed, none is lost");
     }
 
     /// <summary>Kills the command in the middle of its moves.</summary>
@@ -67,7 +82,6 @@ internal sealed class GrowRun(Machines machines, KafkaClient kafka)
         async Task<bool> IsSettledAsync()
         {
             machines.ThrowIfFailed();
-            _load.ThrowIfFailed();
             var topics = await kafka.Admin.DescribeTopicsAsync(await kafka.Admin.ListTopicsAsync(includeInternal: true));
             bool areWhole = topics.SelectMany(static topic => topic.EnsureSuccess().Partitions)
                 .All(partition => partition.Replicas.Count == Replicas && partition.InSync.Intersect(brokers).Count() == Replicas);

@@ -1,49 +1,35 @@
-using Sluice.Scenarios.Chaos;
 using Xunit;
 
 namespace Sluice.Scenarios.Growth;
 
 /// <summary>Network namespaces, on which nodes are set up with the commands of the manual and nothing else.</summary>
-internal sealed class Machines : IDisposable
+internal sealed class Machines(string program, string folder) : NamespaceCluster(program, folder, count: 13)
 {
-    private const int Count = 13;
-
-    private readonly Dictionary<int, ChildProcess> _nodes = [];
-    private readonly string _program;
-    private readonly string _folder;
-
-    public Machines(string program, string folder)
-    {
-        (_program, _folder) = (program, folder);
-        NodeNetwork.Create(Count);
-    }
-
-    public ChildProcess this[int id] => _nodes[id];
-
     /// <summary>Whether the machines stand in three zones, as <see cref="ZoneOf"/> says.</summary>
     public bool HasZones { get; init; }
 
-    /// <summary>The addresses of all machines that the cluster will ever have, as a name in the DNS would give them.</summary>
-    public static string AllServers =>
-        string.Join(',', Enumerable.Range(1, Count).Select(static id => $"{NodeNetwork.AddressOf(id)}:9092"));
+    /// <summary>The administrator's login, with all machines that the cluster will ever have, as a name in the DNS would give.</summary>
+    public override string[] Connection =>
+    [
+        .. base.Connection, "security.protocol=SASL_SSL", "sasl.mechanism=SCRAM-SHA-512", "ssl.truststore.type=PEM",
+        $"sasl.jaas.config={Login.Get("sasl.jaas.config")}", $"ssl.truststore.location={ClusterFolder}/ca.pem",
+    ];
 
-    public string LoginFile => $"{ClusterFolder}/admin.properties";
+    private ClientConfig Login => Config.FromFile<ClientConfig>($"{ClusterFolder}/admin.properties");
 
-    public string AuthorityFile => $"{ClusterFolder}/ca.pem";
-
-    private string ClusterFolder => $"{_folder}/sluice-cluster";
+    private string ClusterFolder => $"{Folder}/sluice-cluster";
 
     public static char ZoneOf(int id) => "abc"[(id - 1) % 3];
 
     /// <summary>A client with the administrator's credentials, and the addresses that the cluster's folder has now.</summary>
-    public KafkaClient Connect() => new(Config.FromFile<ClientConfig>(LoginFile));
+    public KafkaClient LogIn() => new(Login);
 
     /// <returns>A client with the administrator's login.</returns>
     public KafkaClient Found(params int[] ids)
     {
         Run(["init", .. ids.Select(HostOf), "--dir", ClusterFolder, "--override", "sluice.balance.dead.broker.ms=15000"]);
         Install(ids, "--new-cluster");
-        return Connect();
+        return LogIn();
     }
 
     public void Add(params int[] ids)
@@ -55,26 +41,26 @@ internal sealed class Machines : IDisposable
     /// <summary>Gives a node an empty disk and a renewed certificate. Its first command must not work again.</summary>
     public void ReplaceDisk(int id)
     {
-        _nodes[id].Kill();
+        this[id].Kill();
         Directory.Delete($"{FolderOf(id)}/data", recursive: true);
         Start(id, "--new-cluster");
-        var refusal = Assert.Throws<InvalidOperationException>(_nodes[id].WaitUntilReady);
+        var refusal = Assert.Throws<InvalidOperationException>(this[id].WaitUntilReady);
         Assert.Contains("founded already", refusal.Message, StringComparison.Ordinal);
         Run("renew", "--dir", ClusterFolder);
         foreach (string file in (string[])["node.pem", "server.properties"])
             File.Copy($"{ClusterFolder}/node-{id}/{file}", $"{FolderOf(id)}/{file}", overwrite: true);
         int promotions = CountPromotions();
         Start(id, "--join");
-        Assert.True(Until.Holds(() => CountPromotions() > promotions), $"{_nodes[id]}");
+        Assert.True(Until.Holds(() => CountPromotions() > promotions), $"{this[id]}");
 
-        int CountPromotions() => _nodes.Where(other => other.Key != id).SelectMany(static other => other.Value.Lines)
+        int CountPromotions() => All.Where(other => other.Id != id).SelectMany(static other => other.Lines)
             .Count(line => line.Contains($"Node {id} is a voter now", StringComparison.Ordinal));
     }
 
     /// <summary>Ends machines at once, and leaves nothing of their disks.</summary>
     public void Destroy(params int[] ids)
     {
-        foreach (int id in ids) _nodes[id].Kill();
+        foreach (int id in ids) this[id].Kill();
         foreach (int id in ids) Directory.Delete(FolderOf(id), recursive: true);
     }
 
@@ -87,12 +73,8 @@ internal sealed class Machines : IDisposable
             restoreFolder(id, FolderOf(id));
         }
         foreach (int id in ids) Start(id);
-        foreach (int id in ids) _nodes[id].WaitUntilReady();
+        foreach (int id in ids) this[id].WaitUntilReady();
     }
-
-    /// <summary>Runs any command exactly as given, and fails unless it succeeds.</summary>
-    /// <returns>What it has printed.</returns>
-    public string Type(params string[] words) => Finish(Launch(words));
 
     /// <summary>Runs a command that must fail, and returns what it has printed.</summary>
     public string Fail(params string[] words) => Finish(Launch(words), exitCode: 1);
@@ -107,40 +89,7 @@ internal sealed class Machines : IDisposable
         return Launch(["cluster", .. words, .. patience]);
     }
 
-    private static string Finish(ChildProcess started, int exitCode = 0)
-    {
-        using ChildProcess command = started;
-        Assert.True(command.Process.WaitForExit(SluiceProgram.Patience), $"{command}");
-        command.Process.WaitForExit(); // Only this overload waits for the last lines.
-        Assert.Equal(exitCode, command.Process.ExitCode);
-        return command.Output;
-    }
-
-    /// <summary>Starts a command where the operator ran <c>init</c>, so that it finds the cluster's folder.</summary>
-    public ChildProcess Launch(string[] words)
-    {
-        Console.WriteLine($"$ sluice {string.Join(' ', words)}");
-        var command = new ChildProcess(["env", "--chdir", _folder, _program, .. words])
-        {
-            Variables = { ["XDG_CONFIG_HOME"] = _folder, ["SLUICE_BOOTSTRAP_SERVER"] = "", ["SLUICE_CONTEXT"] = "" },
-            OnLine = Console.WriteLine,
-        };
-        command.Start();
-        return command;
-    }
-
-    public void ThrowIfFailed()
-    {
-        foreach (ChildProcess node in _nodes.Values) node.ThrowIfFailed();
-    }
-
-    public void Dispose()
-    {
-        foreach (ChildProcess node in _nodes.Values) node.Dispose();
-        NodeNetwork.Delete(Count);
-    }
-
-    private string FolderOf(int id) => $"{_folder}/machine {id}";
+    private string FolderOf(int id) => $"{Folder}/machine {id}";
 
     private string HostOf(int id) => HasZones ? $"{NodeNetwork.AddressOf(id)}/{ZoneOf(id)}" : NodeNetwork.AddressOf(id);
 
@@ -151,12 +100,11 @@ internal sealed class Machines : IDisposable
         foreach (int id in ids)
         {
             CopyFolder(id);
-            _nodes[id] = new ChildProcess { Name = $"node {id}", LogFile = $"{_folder}/{id}.log" };
             Start(id, flag);
         }
-        foreach (int id in ids) _nodes[id].WaitUntilReady();
+        foreach (int id in ids) this[id].WaitUntilReady();
     }
 
     private void Start(int id, params string[] flags) =>
-        _nodes[id].Launch(["ip", "netns", "exec", NodeNetwork.NamespaceOf(id), _program, "server", FolderOf(id), .. flags]);
+        this[id].Launch([.. this[id].Wrapper, this[id].Program, "server", FolderOf(id), .. flags]);
 }

@@ -1,62 +1,61 @@
+using System.Collections.Concurrent;
 using Xunit;
 
 namespace Sluice.Scenarios.Growth;
 
 /// <summary>
 /// Applications with Java's clients and with librdkafka. Each writes records that are unique to one topic, and reads all of it in a group
-/// of its own. They create the topic again if it is missing, as the clients' defaults have it.
+/// of its own. They create the topic again if it is missing, as the clients' defaults have it. A restore then moves their records to
+/// other partitions and offsets, so these are compared as sets.
 /// </summary>
-internal sealed class Payments(Machines machines) : IDisposable
+internal sealed class Payments(Machines machines)
 {
     public const string Topic = "payments";
-    public const int PauseMs = 200;
 
+    private const int PauseMs = 200;
     private const int PartitionCount = 6;
     private const int RecordsOfProgress = 10;
     private const string RetentionMs = "9000000000";
 
-    private readonly ClientProcesses _processes = new("Growth");
-    private readonly PaymentBook _java = new("java");
-    private readonly PaymentBook _librdkafka = new("librdkafka");
-    private LibrdkafkaPayments? _running;
-    private int _starts;
+    private static readonly string[] Settings = ["enable.idempotence=true", "delivery.timeout.ms=600000", "max.block.ms=600000"];
+
+    private readonly Book[] _books = [new("Java", [], [], []), new("librdkafka", [], [], [])];
+    private Task _running = Task.CompletedTask;
+    private volatile bool _isEnding;
+    private int _lastId;
 
     /// <summary>The records that the producers were told to be safe so far.</summary>
-    public string[] Acknowledged => [.. Books.SelectMany(static book => book.Acknowledged)];
-
-    private PaymentBook[] Books => [_java, _librdkafka];
+    public int[] Acknowledged => [.. _books.SelectMany(static book => book.Acknowledged)];
 
     public void Create() =>
         machines.Type("topic", "create", Topic, "--partitions", $"{PartitionCount}", "--config", $"retention.ms={RetentionMs}");
 
     public void Start()
     {
-        _starts++;
-        string[] words = ["Payments", machines.LoginFile, Machines.AllServers, Topic, _java.Library, $"java-{_starts}-", $"{PauseMs}"];
-        _processes.Start(_java.Library, isJava: true, words, TakeJavaLine);
-        _running = new LibrdkafkaPayments(machines, _librdkafka, $"librdkafka-{_starts}-");
+        _isEnding = false;
+        ClientLibrary[] libraries = [new JavaLibrary(machines.Connection), new LibrdkafkaLibrary(machines.Connection, machines.Folder)];
+        _running = Task.WhenAll(libraries.Zip(_books, RunAsync));
     }
 
-    public void Stop()
+    public Task StopAsync()
     {
-        _processes.Kill();
-        _running?.Dispose();
-        _running = null;
+        _isEnding = true;
+        return _running.WaitAsync(SluiceProgram.Patience);
     }
 
     /// <summary>Waits until each producer has got some more acknowledgements.</summary>
     public async Task AwaitProgressAsync()
     {
-        foreach ((PaymentBook book, int before) in Books.Select(static book => (book, book.Acknowledged.Count)).ToArray())
+        foreach ((Book book, int before) in _books.Select(static book => (book, book.Acknowledged.Count)).ToArray())
             await Until.TrueAsync(() => book.Acknowledged.Count >= before + RecordsOfProgress, $"{book.Library} writes");
     }
 
-    public void AssertNoFailures() => Assert.Empty(Books.SelectMany(static book => book.Failures));
+    public void AssertNoFailures() => Assert.Empty(_books.SelectMany(static book => book.Failures));
 
     /// <summary>Forgets the writes that were refused, as they may be while their topic or partition is missing.</summary>
     public void ForgiveFailures()
     {
-        foreach (PaymentBook book in Books.Where(static book => !book.Failures.IsEmpty))
+        foreach (Book book in _books.Where(static book => !book.Failures.IsEmpty))
         {
             Console.WriteLine($"{book.Library} was told of {book.Failures.Count} failed writes, such as {book.Failures.First()}");
             book.Failures.Clear();
@@ -64,50 +63,37 @@ internal sealed class Payments(Machines machines) : IDisposable
     }
 
     /// <summary>The topic must have its settings and each promised record once, and both consumers must get to see all of these.</summary>
-    public async Task VerifyAsync(KafkaClient kafka, string[] promised)
+    public async Task VerifyAsync(KafkaClient kafka, int[] promised)
     {
         Assert.Equal(PartitionCount, (await kafka.Admin.DescribeTopicAsync(Topic)).Partitions.Count);
         Assert.Equal(RetentionMs, (await kafka.Admin.DescribeConfigAsync(ConfigTarget.Topic(Topic)))["retention.ms"].Value);
-        ILookup<string, string> stored = (await ReadAllAsync(kafka)).ToLookup(static record => record);
+        ILookup<int, ReadRecord> stored = (await ReadRecord.ReadTopicAsync(kafka, Topic))
+            .Where(static record => record.Bytes == PlannedRecord.LeastBytes).ToLookup(static record => record.Id);
         Assert.Empty(promised.Where(record => stored[record].Count() != 1).Select(record => $"{record} {stored[record].Count()} times"));
-        foreach (PaymentBook book in Books)
-            await Until.TrueAsync(() => promised.All(book.HasRead), $"{book.Library} has read all that was promised");
+        foreach (Book book in _books)
+            await Until.TrueAsync(() => promised.All(book.Read.ContainsKey), $"{book.Library} has read all that was promised");
         Console.WriteLine($"{Topic} has the {promised.Length} promised records once each, and both libraries have read them");
     }
 
-    public void Dispose()
+    private async Task RunAsync(ClientLibrary started, Book book)
     {
-        Stop();
-        _processes.Dispose();
-    }
-
-    private static async Task<List<string>> ReadAllAsync(KafkaClient kafka)
-    {
-        TopicPartition[] partitions = [.. Enumerable.Range(0, PartitionCount).Select(static i => new TopicPartition(Topic, i))];
-        Dictionary<TopicPartition, long> ends = (await kafka.Admin.ListOffsetsAsync(partitions, OffsetSpec.Latest))
-            .ToDictionary(static end => end.Item, static end => (long)end.EnsureSuccess().Offset);
-        HashSet<TopicPartition> unread = [.. partitions.Where(partition => ends[partition] > 0)];
-        var committed = new ConsumerConfig { IsolationLevel = IsolationLevel.ReadCommitted };
-        await using var consumer = kafka.CreateConsumer<string, string>(committed);
-        consumer.Assign([.. partitions.Select(static one => new TopicPartitionOffset(Topic, one.Partition, Offset.Beginning))]);
-        List<string> records = [];
-        while (unread.Count > 0)
+        using ClientLibrary library = started;
+        using var stop = new CancellationTokenSource();
+        var plan = new ConsumerPlan(book.Library, read => book.Read[read.Id] = true, Console.WriteLine) { Topic = Topic };
+        Task reading = library.ReadAsync(plan, stop.Token);
+        for (; !_isEnding; await Task.Delay(PauseMs))
         {
-            if (await consumer.ConsumeOneAsync(SluiceProgram.Patience) is not { } record)
-                throw new TimeoutException($"The ends of {string.Join(", ", unread)} can't be read.");
-            records.Add(record.Value!);
-            TopicPartitionOffset at = record.TopicPartitionOffset;
-            if ((long)at.Offset + 1 >= ends[at.TopicPartition]) unread.Remove(at.TopicPartition);
+            await library.SendAsync(new(Interlocked.Increment(ref _lastId), book.Library, new(Topic, -1)), Settings, (record, _, error) =>
+            {
+                if (error is null) book.Acknowledged.Enqueue(record.Id);
+                else book.Failures.Enqueue($"{record.Id} {error}");
+            });
         }
-        return records;
+        await stop.CancelAsync();
+        await reading;
     }
 
-    private void TakeJavaLine(string line)
-    {
-        string[] words = line.Split(' ', 2);
-        if (words is ["acknowledged", var written]) _java.Acknowledged.Enqueue(written);
-        else if (words is ["failed", var reason]) _java.Failures.Enqueue(reason);
-        else if (words is ["read", var read]) _java.OnRead(read);
-        else Console.WriteLine($"    java: {line}");
-    }
+    /// <summary>What the producer and the consumer of one library were told.</summary>
+    private sealed record Book(
+        string Library, ConcurrentQueue<int> Acknowledged, ConcurrentQueue<string> Failures, ConcurrentDictionary<int, bool> Read);
 }

@@ -18,14 +18,26 @@ internal sealed partial class YearsRun(Machines machines, Payments payments, Bad
     private static readonly int[] FirstNodes = [1, 2, 3, 4, 5, 6];
     private static readonly int[] Successors = [7, 8, 9, 10, 11, 12];
 
-    private readonly NumberedTopic _orders = new("orders");
-    private readonly NumberedTopic _invoices = new("invoices");
+    private readonly JudgedTopic _orders = new("orders", partitions: 6, recordBytes: 1_000);
+    private readonly JudgedTopic _invoices = new("invoices", partitions: 6, recordBytes: 1_000);
 
     private long[] _ordersBeforeBackup = [];
-    private string[] _paymentsBeforeBackup = [];
+    private int[] _paymentsBeforeBackup = [];
     private long[] _groupOffsets = [];
 
-    public async Task RunAsync(Random random)
+    /// <summary><c>./campaign years</c></summary>
+    public static async Task RunAsync(Campaign campaign)
+    {
+        var random = new Random(campaign.Seed());
+        Needs.Kafka();
+        var machines = campaign.Own(new Machines(campaign.Program, campaign.BeginIsolated()) { HasZones = true });
+        var store = campaign.Own(new BadDayStore(machines, random.Next()));
+        await store.StartAsync();
+        await new YearsRun(machines, new Payments(machines), store).RunAsync(random);
+        Console.WriteLine($"the requests to the store met: {store.DescribeFaults()}");
+    }
+
+    private async Task RunAsync(Random random)
     {
         char zone = Machines.ZoneOf(Successors[random.Next(Zones)]);
         int[] lost = Array.FindAll(Successors, node => Machines.ZoneOf(node) == zone);
@@ -40,13 +52,13 @@ internal sealed partial class YearsRun(Machines machines, Payments payments, Bad
                 await payments.VerifyAsync(kafka, payments.Acknowledged);
                 payments.AssertNoFailures();
                 await DeleteAndRestoreTopicsAsync(kafka);
-                (_ordersBeforeBackup, _paymentsBeforeBackup) = (_orders.Acknowledged, payments.Acknowledged);
+                (_ordersBeforeBackup, _paymentsBeforeBackup) = (_orders.ReadEnds(), payments.Acknowledged);
                 store.CreateAfterKill();
             });
-            await _orders.VerifyAsync(kafka, _orders.Acknowledged);
+            await _orders.VerifyAsync(kafka);
         }
         payments.AssertNoFailures();
-        payments.Stop();
+        await payments.StopAsync();
         machines.Destroy([.. Successors.Except(lost)]);
         await RecoverAsync();
     }
@@ -54,13 +66,13 @@ internal sealed partial class YearsRun(Machines machines, Payments payments, Bad
     private async Task BeginAsync(KafkaClient kafka)
     {
         machines.Run("health", "--exit-when-healthy");
-        _orders.Create(machines);
-        _invoices.Create(machines);
+        foreach (JudgedTopic topic in (JudgedTopic[])[_orders, _invoices])
+            machines.Type("topic", "create", topic.Name, "--partitions", $"{topic.Partitions}");
         payments.Create();
         payments.Start();
         await payments.AwaitProgressAsync();
-        await _invoices.WriteDuringAsync(kafka, static () => Task.CompletedTask);
-        _groupOffsets = _invoices.Acknowledged;
+        await _invoices.WriteAsync(kafka, rounds: 1);
+        _groupOffsets = _invoices.ReadEnds();
         var offsets = _groupOffsets.Select((offset, partition) => new TopicPartitionOffset(_invoices.Name, partition, offset));
         foreach (var result in await kafka.Admin.AlterGroupOffsetsAsync(Group, offsets)) result.EnsureSuccess();
     }
@@ -116,7 +128,7 @@ internal sealed partial class YearsRun(Machines machines, Payments payments, Bad
         await payments.VerifyAsync(kafka, payments.Acknowledged);
         payments.ForgiveFailures();
         await VerifyInvoicesAsync(kafka);
-        await _invoices.WriteDuringAsync(kafka, static () => Task.CompletedTask);
+        await _invoices.WriteAsync(kafka, rounds: 1);
     }
 
     private async Task RecoverAsync()
@@ -127,9 +139,9 @@ internal sealed partial class YearsRun(Machines machines, Payments payments, Bad
             else store.Restore(folder);
         });
         machines.Run("health", "--exit-when-healthy");
-        string[] beforeLoss = payments.Acknowledged;
+        int[] beforeLoss = payments.Acknowledged;
         payments.Start();
-        await using KafkaClient kafka = machines.Connect();
+        await using KafkaClient kafka = machines.LogIn();
         await _orders.VerifyAsync(kafka, _ordersBeforeBackup);
         await VerifyInvoicesAsync(kafka);
         await _orders.WriteDuringAsync(kafka, async () =>
@@ -138,17 +150,17 @@ internal sealed partial class YearsRun(Machines machines, Payments payments, Bad
             await SettleAsync(kafka, "restored, and a node added", [.. Successors, LastNode]);
             store.Create();
         });
-        await _orders.VerifyAsync(kafka, _orders.Acknowledged);
+        await _orders.VerifyAsync(kafka);
         await payments.AwaitProgressAsync();
         await payments.VerifyAsync(kafka, [.. _paymentsBeforeBackup, .. payments.Acknowledged.Except(beforeLoss)]);
         payments.AssertNoFailures();
-        payments.Stop();
+        await payments.StopAsync();
         machines.Run("health", "--exit-when-healthy");
     }
 
     private async Task VerifyInvoicesAsync(KafkaClient kafka)
     {
-        await _invoices.VerifyAsync(kafka, _invoices.Acknowledged);
+        await _invoices.VerifyAsync(kafka);
         var committed = await kafka.Admin.ListGroupOffsetsAsync(Group);
         Assert.Equal(_groupOffsets, committed.OrderBy(static offset => offset.Partition).Select(static offset => (long)offset.Offset));
     }

@@ -17,8 +17,31 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
     private readonly List<string> _problems = [];
     private bool _isMoving;
 
+    /// <summary><c>./campaign migrate</c></summary>
+    public static async Task RunAsync(Campaign campaign)
+    {
+        var options = new MigrationOptions(campaign);
+        string[] layouts = campaign.Choices("--on", MigrationOptions.Layouts, MigrationOptions.Layouts[..2]);
+        Needs.Kafka();
+        campaign.Begin();
+
+        // No JVM lives long enough to gain from its optimizing compiler, whose work would only make Kafka's pauses longer.
+        Environment.SetEnvironmentVariable("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+        foreach (string layout in layouts)
+        {
+            options.Layout = layout;
+            Console.WriteLine($"on {layout}");
+            await campaign.PlayAsync(async () =>
+            {
+                var cluster = campaign.Own(new SecuredCluster(options));
+                var applications = new JavaApplications(cluster, campaign.Own(new ClientProcesses("Migration")));
+                campaign.Report(await new MigrationRun(options, cluster, applications).PlayAsync());
+            });
+        }
+    }
+
     /// <summary>Returns what is wrong.</summary>
-    public async Task<IReadOnlyList<string>> PlayAsync()
+    private async Task<IReadOnlyList<string>> PlayAsync()
     {
         await cluster.StartSecuredAsync();
         await _changes.ReadLevelsAsync();
@@ -31,7 +54,7 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
         Dictionary<string, long> toSluice = await RollAsync(options.Program);
         Dictionary<string, long> back = await RollAsync(ApacheKafka.Program);
         await applications.FinishAsync();
-        CompareReplicas();
+        _problems.AddRange(ReplicaFiles.Compare(cluster, "load-records"));
         Console.WriteLine($"Passed through: {string.Join("; ", _mixes)}.");
         _problems.AddRange(ListWantedMixes().Except(_mixes).Select(static mix => $"The cluster never had {mix}."));
         if (!options.Compares) return _problems;
@@ -106,7 +129,7 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
     private void NoteMixes(NodeProcess leader)
     {
         if (cluster.Controllers.Any(one => one.IsApache != leader.IsApache)) _mixes.Add($"mixed voters led by {KindOf(leader)}");
-        else if (Array.Find(cluster.Brokers, one => one.IsApache != leader.IsApache) is { } broker)
+        else if (cluster.Brokers.FirstOrDefault(one => one.IsApache != leader.IsApache) is { } broker)
             _mixes.Add($"{KindOf(broker)} brokers under a {KindOf(leader)} quorum");
     }
 
@@ -127,20 +150,6 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
             Console.WriteLine($"    {line[..Math.Min(line.Length, MaxLineLength)]}");
             if (options.Compares && NodeLogs.IsError(line)) _problems.Add(line);
         }
-    }
-
-    /// <summary>Compares the files of all replicas, because the applications have read only from leaders.</summary>
-    private void CompareReplicas()
-    {
-        foreach (IGrouping<string?, string> log in cluster.Brokers
-            .SelectMany(static node => Directory.GetDirectories(node.DataDirectory, "load-records-?", SearchOption.AllDirectories))
-            .GroupBy(Path.GetFileName))
-        {
-            byte[] first = Read(log.First());
-            if (log.Count(folder => Read(folder).SequenceEqual(first)) != 3) _problems.Add($"The replicas of {log.Key} differ.");
-        }
-
-        static byte[] Read(string folder) => [.. Directory.GetFiles(folder, "*.log").Order().SelectMany(File.ReadAllBytes)];
     }
 
     private string RunWithCluster(params string[] command)

@@ -20,9 +20,9 @@ internal sealed class SecuredCluster : ProcessCluster
         SluiceProgram.Run("tls", "dev-certs", _files["certs"]);
     }
 
-    public NodeProcess[] Controllers => [.. Nodes.Take(3)];
+    public override IReadOnlyList<NodeProcess> Controllers => [.. Nodes.Take(3)];
 
-    public NodeProcess[] Brokers => [.. Nodes.TakeLast(3)];
+    public override IReadOnlyList<NodeProcess> Brokers => [.. Nodes.TakeLast(3)];
 
     private string[] Trust => ["ssl.truststore.type=PEM", $"ssl.truststore.location={_files["certs/ca.pem"]}"];
 
@@ -33,7 +33,7 @@ internal sealed class SecuredCluster : ProcessCluster
     {
         File.WriteAllLines(_files[user],
         [
-            $"bootstrap.servers={string.Join(',', Brokers.Select(static node => node.Bootstrap))}", "security.protocol=SASL_SSL",
+            $"bootstrap.servers={Servers}", "security.protocol=SASL_SSL",
             "sasl.mechanism=SCRAM-SHA-256", $"sasl.jaas.config={ScramLogin(user)}", .. Trust,
         ]);
         return _files[user];
@@ -41,8 +41,7 @@ internal sealed class SecuredCluster : ProcessCluster
 
     public async Task StartSecuredAsync()
     {
-        string voters = string.Join(',', Controllers.Select(static node => node.Voter));
-        Parallel.ForEach(Nodes, node => Format(node, Controllers.Contains(node) ? voters : null));
+        Parallel.ForEach(Nodes, node => Format(node, Controllers.Contains(node) ? Voters : null));
         foreach (NodeProcess node in Nodes) node.Start();
         await WaitUntilHealthyAsync();
     }
@@ -55,13 +54,6 @@ internal sealed class SecuredCluster : ProcessCluster
         string admin = $"SCRAM-SHA-256=[name=admin,password={Password}]";
         node.Format(
             ListSettings(node), ["--release-version", _options.Release, "--feature", "group.version=1", "--add-scram", admin, .. quorum]);
-    }
-
-    public async Task<NodeProcess> FindActiveControllerAsync()
-    {
-        int id = 0;
-        await WaitUntilAsync("the quorum has a leader", async () => (id = (await Admin.DescribeMetadataQuorumAsync()).LeaderId) > 0);
-        return Nodes[id - 1];
     }
 
     /// <summary>Waits until each node has fetched more metadata than is committed now, so that it knows of this commit.</summary>
@@ -83,18 +75,8 @@ internal sealed class SecuredCluster : ProcessCluster
             (await Admin.DescribeConfigsAsync(Brokers.Select(static node => ConfigTarget.Broker(node.Id))))
                 .All(static one => one.IsSuccess));
         await WaitForMetadataAsync();
-        await WaitUntilAsync("all replicas are in sync", async () =>
-            (await Admin.DescribeClusterAsync()).Brokers.Count(static one => !one.IsFenced) == Brokers.Length
-            && (await Admin.DescribeAllTopicsAsync()).SelectMany(static topic => topic.Partitions)
-                .All(static one => one.InSync.Count == one.Replicas.Count));
+        await WaitUntilInSyncAsync();
     }
-
-    /// <summary>Throws if the time is over, or if a node has ended by itself.</summary>
-    public Task WaitUntilAsync(string what, Func<Task<bool>> condition) => Until.ClusterSaysAsync(what, () =>
-    {
-        ThrowIfFailed();
-        return condition();
-    }, TimeSpan.FromMinutes(4));
 
     public override void Dispose()
     {

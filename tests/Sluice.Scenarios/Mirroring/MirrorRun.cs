@@ -9,11 +9,31 @@ namespace Sluice.Scenarios.Mirroring;
 internal sealed class MirrorRun(ProcessCluster kafka, ProcessCluster sluice, Random random) : IDisposable
 {
     private readonly ClientProcesses _clients = new("Mirroring");
+    private readonly string _program = sluice.Nodes[0].Program;
     private readonly List<Process> _mirrors = [];
     private int _written;
     private volatile bool _hasError;
 
-    public async Task RunAsync(int records)
+    /// <summary><c>./campaign mirror</c></summary>
+    public static async Task RunAsync(Campaign campaign)
+    {
+        (int records, int nodes) = (campaign.Number("--records", 1_000_000), campaign.Number("--nodes", 3, least: 1));
+        (string program, int seed, int port) = (campaign.File("--kafka", "kafka"), campaign.Seed(), campaign.Port());
+        Needs.Kafka();
+        campaign.Begin();
+        var kafka = campaign.Own(new ProcessCluster(program, nodes, port));
+        var sluice = campaign.Own(new ProcessCluster(campaign.Program, 3, port + 20));
+        string[] settings =
+        [
+            "log.cleaner.backoff.ms=2000", "broker.session.timeout.ms=9000", "replica.lag.time.max.ms=15000",
+            "log.flush.start.offset.checkpoint.interval.ms=1000", "log.initial.task.delay.ms=1000",
+        ];
+        await kafka.StartAsync(settings);
+        await sluice.StartAsync(settings);
+        await campaign.Own(new MirrorRun(kafka, sluice, new Random(seed))).RunAsync(records);
+    }
+
+    private async Task RunAsync(int records)
     {
         var compacted = new Dictionary<string, string>
         {
@@ -79,7 +99,7 @@ internal sealed class MirrorRun(ProcessCluster kafka, ProcessCluster sluice, Ran
 
     private Process StartMirror(ProcessCluster from, ProcessCluster to, params string[] flags)
     {
-        Process mirror = SluiceProgram.Start(SluiceProgram.Path, null, ["mirror", "--from", from.Servers, "--to", to.Servers, .. flags]);
+        Process mirror = SluiceProgram.Start(_program, null, ["mirror", "--from", from.Servers, "--to", to.Servers, .. flags]);
         int id = mirror.Id;
         mirror.OutputDataReceived += Print;
         mirror.ErrorDataReceived += Print;

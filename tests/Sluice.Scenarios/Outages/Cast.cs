@@ -5,19 +5,21 @@ namespace Sluice.Scenarios.Outages;
 /// <param name="Sick">The node that gets the fault, S. If it is a broker, it leads the first partition and follows in the others.</param>
 /// <param name="Peer">The broker at the other end of a link that fails. It is not the active controller.</param>
 /// <param name="Witness">A broker that no fault hits.</param>
-internal sealed record Cast(OutageCluster Cluster, OutageNode Sick, OutageNode Peer, OutageNode Witness)
+internal sealed record Cast(OutageCluster Cluster, NamespaceNode Sick, NamespaceNode Peer, NamespaceNode Witness)
 {
     private const int ReplicationFactor = 3;
 
-    public IEnumerable<OutageNode> Others => Cluster.All.Where(node => node != Sick);
+    public SickMachine Machine => Cluster.Machines[Sick.Id - 1];
+
+    public IEnumerable<NamespaceNode> Others => Cluster.All.Where(node => node != Sick);
 
     /// <summary>Chooses the nodes. The round decides among those that fit, so that they take turns.</summary>
     public static async Task<Cast> ChooseAsync(OutageCluster cluster, int round)
     {
-        OutageNode active = await cluster.FindActiveControllerAsync();
-        OutageNode[] plain = [.. cluster.Brokers.Where(broker => broker != active)];
-        OutageNode sick = cluster.Options.HitsActiveController ? active : plain[round % plain.Length];
-        OutageNode peer = plain[(round + 1) % plain.Length];
+        NamespaceNode active = cluster[(await cluster.FindActiveControllerAsync()).Id];
+        NamespaceNode[] plain = [.. cluster.Brokers.Where(broker => broker != active)];
+        NamespaceNode sick = cluster.Options.HitsActiveController ? active : plain[round % plain.Length];
+        NamespaceNode peer = plain[(round + 1) % plain.Length];
         return new Cast(cluster, sick, peer, cluster.Brokers.First(broker => broker != sick && broker != peer));
     }
 

@@ -46,7 +46,7 @@ internal sealed partial class HealthWatch(OutageCluster cluster)
     {
         long start = Stopwatch.GetTimestamp();
         using var command = new ChildProcess(
-            cluster.Options.Program, "cluster", "health", "-b", cluster.ClientServers, "--command-config", cluster.ClientSettingsFile)
+            cluster.Options.Program, "cluster", "health", "-b", cluster.Servers, "--command-config", cluster.ClientSettingsFile)
         {
             LogFile = $"{cluster.Folder}/health.log",
         };

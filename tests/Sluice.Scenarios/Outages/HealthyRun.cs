@@ -20,13 +20,11 @@ internal sealed class HealthyRun(OutageCluster cluster)
     private volatile string _phase = "before the first restart";
     private int _restarts;
 
-    public async Task<OutageResult> PlayAsync(JavaClients? java)
+    public async Task<OutageResult> PlayAsync(IReadOnlyList<ClientLibrary> libraries)
     {
         IReadOnlyList<int>[] replicas = (await Cast.ChooseAsync(cluster, round: 0)).PlaceReplicas();
-        var workload = new Workload(cluster, "healthy", replicas.Length);
-        await cluster.CreateTopicsAsync(replicas, workload.Topic, workload.TransactionTopic);
-        var load = new Load(workload, java);
-        await load.WaitUntilFluentAsync();
+        using var load = new Load(cluster, libraries, "healthy", recordBytes: 0);
+        await load.StartAsync(replicas);
         foreach (Waits client in load.Clients) client.ForgetEnded();
 
         using var end = new CancellationTokenSource(cluster.Options.HealthyLength);
@@ -67,7 +65,7 @@ internal sealed class HealthyRun(OutageCluster cluster)
     {
         for (; await PauseAsync(BetweenRestarts, end); _restarts++)
         {
-            OutageNode node = cluster.All[_restarts % cluster.All.Count];
+            NamespaceNode node = cluster.All[_restarts % cluster.All.Count];
             long start = Stopwatch.GetTimestamp();
             _phase = $"while {node.Name} restarted";
             await node.StopAsync(CancellationToken.None).WaitAsync(SluiceProgram.Patience, CancellationToken.None);
@@ -106,7 +104,7 @@ internal sealed class HealthyRun(OutageCluster cluster)
         };
         (await cluster.Admin.CreateTopicsAsync([new(HotTopic) { Replicas = [[broker]], Configs = settings }], cancellationToken: end))[0]
             .EnsureSuccess();
-        await using KafkaClient kafka = cluster.ConnectAs("hot-producer");
+        await using KafkaClient kafka = cluster.ConnectWith("client.id=hot-producer");
         await using IProducer<Null, byte[]> producer = kafka.CreateProducer<Null, byte[]>();
         byte[] value = new byte[HotRecordBytes];
         Random.Shared.NextBytes(value);

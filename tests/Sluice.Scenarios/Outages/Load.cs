@@ -1,44 +1,60 @@
-using Sluice.TestKit.Histories;
+using System.Collections.Concurrent;
+using System.Diagnostics;
 
 namespace Sluice.Scenarios.Outages;
 
-/// <summary>All clients of one round. Each producer sends four records a second to each partition.</summary>
-internal sealed class Load : IAsyncDisposable
+/// <summary>
+/// All clients of one round. Each library has an idempotent producer, a consumer in a group, and a transactional producer. librdkafka also
+/// has a consumer that is assigned the first partition, and a producer with <c>acks=1</c>. All keep their default timeouts.
+/// </summary>
+internal sealed class Load(OutageCluster cluster, IReadOnlyList<ClientLibrary> libraries, string topic, int recordBytes) : IDisposable
 {
     /// <summary>A client that has waited for less than this counts as going on.</summary>
     public static readonly TimeSpan Fluent = TimeSpan.FromSeconds(1.5);
 
-    private readonly Workload _workload;
-    private readonly LibrdkafkaLoad _librdkafka;
-    private readonly LibraryLoad[] _libraries;
-    private readonly Task _sending;
-    private volatile bool _isEnding;
-    private bool _isClosed;
+    /// <summary>The time between two records of a producer for a partition, and between two transactions.</summary>
+    private const int PauseMs = 250;
 
-    public Load(Workload workload, JavaClients? java)
-    {
-        (_workload, _librdkafka) = (workload, new LibrdkafkaLoad(1, workload));
-        var sluice = new SluiceLoad(3, workload);
-        _libraries = java is null ? [sluice, _librdkafka] : [sluice, _librdkafka, new JavaLoad(4, workload, java)];
-        Columns =
-        [
-            .. _libraries.Select(static library => (library.Name, library.Waits)),
-            ("Assigned consumer", [_librdkafka.Assigned.Waits]), ("acks=1", [_librdkafka.LeaderOnly.Waits]),
-        ];
-        _sending = SendAsync();
-    }
+    private const int TransactionsPerLibrary = 100_000_000;
+    private const string LeaderOnly = "producer-with-acks-1";
+
+    private readonly RecordJudge _judge = new() { UnsafeProducer = LeaderOnly, MayGiveUp = true };
+    private readonly int _partitions = cluster.Brokers.Count;
+    private readonly List<(ClientLibrary Library, Waits Waits, string Setting)> _producers = [];
+    private readonly List<long> _sentAt = []; // by id
+    private readonly ConcurrentQueue<int> _committed = [];
+    private readonly List<Task> _running = [];
+    private readonly CancellationTokenSource _stop = new();
+
+    /// <summary>Transactions have their own topic, so that an open one doesn't hold up the consumers.</summary>
+    public string TransactionTopic => $"{topic}-transactions";
 
     /// <summary>The clients, as the table groups them.</summary>
-    public IReadOnlyList<(string Title, Waits[] Clients)> Columns { get; }
+    public List<(string Title, Waits[] Clients)> Columns { get; } = [];
 
     public IEnumerable<Waits> Clients => Columns.SelectMany(static column => column.Clients);
+
+    public async Task StartAsync(IReadOnlyList<int>[] replicas)
+    {
+        await cluster.CreateTopicsAsync(replicas, topic, TransactionTopic);
+        foreach ((int number, ClientLibrary library) in libraries.Index())
+        {
+            Waits producer = AddProducer(library, $"{library.Name}-producer", "enable.idempotence=true");
+            Columns.Add((library.Name, [producer, StartConsumer(library, isAssigned: false), StartTransactions(library, number)]));
+        }
+        ClientLibrary librdkafka = libraries.OfType<LibrdkafkaLibrary>().Single();
+        Columns.Add(("Assigned consumer", [StartConsumer(librdkafka, isAssigned: true)]));
+        Columns.Add(("acks=1", [AddProducer(librdkafka, LeaderOnly, "acks=1")]));
+        _running.Add(SendAsync());
+        await WaitUntilFluentAsync();
+    }
 
     /// <summary>Waits until all clients go on, except those that have given up.</summary>
     public async Task WaitUntilFluentAsync()
     {
         try
         {
-            await _workload.Cluster.WaitUntilAsync("all clients go on", () => Task.FromResult(Clients.All(GoesOnOrHasGivenUp)));
+            await cluster.WaitUntilAsync("all clients go on", () => Task.FromResult(Clients.All(GoesOnOrHasGivenUp)));
         }
         catch (TimeoutException late)
         {
@@ -55,68 +71,94 @@ internal sealed class Load : IAsyncDisposable
     /// </returns>
     public async Task<(List<string> Problems, int Lost, int LostLate)> VerifyAsync(long? replacedAt)
     {
-        _isEnding = true;
-        await _sending;
-        WriterBook leaderOnly = _librdkafka.LeaderOnly;
-        WriterBook[] writers = [leaderOnly, .. _libraries.Select(static library => library.Producer)];
-        await Until.TrueAsync(() => writers.All(static writer => writer.Waits.Current == TimeSpan.Zero), "all records have an outcome");
-        await DisposeAsync();
-        List<HistoryEntry> records = await ReadAsync(_workload.Topic), transactions = await ReadAsync(_workload.TransactionTopic);
-        List<string> problems = [];
-        foreach (LibraryLoad library in _libraries)
-        {
-            HistoryEntry[] history = [.. library.Producer.History.Read(), .. records.Where(entry => library.Producer.Owns(entry.Record))];
-            problems.AddRange(HistoryChecker.Check(history, Tolerance.Failure).Select(problem => $"{library.Name}: {problem}"));
-            problems.AddRange(library.Transactions.Compare(transactions, _workload.Partitions));
-        }
+        await _stop.CancelAsync();
+        await Task.WhenAll(_running).WaitAsync(SluiceProgram.Patience);
+        await Until.TrueAsync(() => _judge.Pending == 0, "all records have an outcome");
+        foreach (ClientLibrary library in libraries) library.CloseProducers();
+        await using KafkaClient kafka = cluster.ConnectWith();
+        PlannedRecord[] lost = _judge.CheckWhole(await ReadRecord.ReadTopicAsync(kafka, topic));
+        _judge.CheckTransactions(_committed, await ReadRecord.ReadTopicAsync(kafka, TransactionTopic), _partitions);
 
         // What a replaced leader acknowledges is lost, so the lost records tell for how long it has done that.
-        long[] lost =
-        [
-            .. leaderOnly.History.Read().Where(static entry => entry.Kind == EntryKind.Acknowledged).Select(static entry => entry.Record)
-                .Except(records.Select(static entry => entry.Record)),
-        ];
-        int late = lost.Count(record => leaderOnly.PartitionOf(record) == 0 && leaderOnly.SentAt(record) > replacedAt);
-        return (problems, lost.Length, late);
+        int late = lost.Count(record => record.Partition.Partition == 0 && _sentAt[record.Id] > replacedAt);
+        return ([.. _judge.Problems], lost.Length, late);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_isClosed) return;
-        (_isClosed, _isEnding) = (true, true);
-        await _sending;
-        await Task.WhenAll(_libraries.Select(static library => library.DisposeAsync().AsTask()));
-    }
+    public void Dispose() => _stop.Dispose();
 
     private static bool GoesOnOrHasGivenUp(Waits client) => (client.HasProgressed && client.Current < Fluent) || client.Failures.Length > 0;
 
+    private static async Task WatchAsync(Task client, Waits waits)
+    {
+        await client.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (client.Exception is { } failure) waits.Fail(failure.Message);
+    }
+
+    private Waits AddProducer(ClientLibrary library, string name, string setting)
+    {
+        _producers.Add((library, new Waits(name, library is not SluiceLibrary), setting));
+        return _producers[^1].Waits;
+    }
+
+    private Waits StartConsumer(ClientLibrary library, bool isAssigned)
+    {
+        var waits = new Waits($"{(isAssigned ? "assigned" : library.Name)}-consumer", library is not SluiceLibrary);
+        for (int partition = 0; partition < (isAssigned ? 1 : _partitions); partition++) waits.Begin(partition);
+        var reading = new JudgedReading(waits.Client, _judge) { MayRepeat = !isAssigned };
+
+        // Only librdkafka hands out errors that it gets over by itself.
+        var plan = new ConsumerPlan($"{topic}-{waits.Client}", OnRecord, library is LibrdkafkaLibrary ? Console.WriteLine : waits.Fail)
+        {
+            Topic = isAssigned ? null : topic,
+            Partitions = [new(topic, 0)],
+            Settings = isAssigned ? ["enable.auto.commit=false"] : [],
+        };
+        _running.Add(WatchAsync(library.ReadAsync(plan, _stop.Token), waits));
+        return waits;
+
+        void OnRecord(ReadRecord record)
+        {
+            if (record.Offset >= reading.PositionIn(record.Partition)) waits.Progress(record.Partition.Partition);
+            reading.Note(record);
+        }
+    }
+
+    private Waits StartTransactions(ClientLibrary library, int number)
+    {
+        var waits = new Waits($"{library.Name}-transactions", library is not SluiceLibrary);
+        waits.Begin(0);
+        int first = number * TransactionsPerLibrary;
+        var plan = new TransactionPlan($"{topic}-{library.Name}", TransactionTopic, _partitions, first, PauseMs, transaction =>
+        {
+            _committed.Enqueue(transaction);
+            waits.Progress(0);
+        });
+        _running.Add(WatchAsync(library.CommitAsync(plan, _stop.Token), waits));
+        return waits;
+    }
+
     private async Task SendAsync()
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(Workload.PauseMs));
-        while (!_isEnding && await timer.WaitForNextTickAsync())
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(PauseMs));
+        while (!_stop.IsCancellationRequested && await timer.WaitForNextTickAsync())
         {
-            foreach (LibraryLoad library in _libraries)
+            foreach ((ClientLibrary library, Waits waits, string setting) in _producers)
             {
-                for (int partition = 0; partition < _workload.Partitions; partition++) await library.SendAsync();
+                for (int partition = 0; partition < _partitions; partition++) await SendAsync(library, waits, setting, partition);
             }
         }
     }
 
-    private async Task<List<HistoryEntry>> ReadAsync(string topic)
+    private ValueTask SendAsync(ClientLibrary library, Waits waits, string setting, int partition)
     {
-        TopicPartition[] partitions = [.. Enumerable.Range(0, _workload.Partitions).Select(number => new TopicPartition(topic, number))];
-        await using KafkaClient kafka = _workload.Cluster.ConnectAs("last-reader");
-        var ends = await kafka.Admin.ListOffsetsAsync(partitions, OffsetSpec.Latest);
-        await using IConsumer<Null, string> consumer =
-            kafka.CreateConsumer<Null, string>(new ConsumerConfig { IsolationLevel = IsolationLevel.ReadCommitted });
-        consumer.Assign([.. partitions.Select(static name => new TopicPartitionOffset(name.Topic, name.Partition, Offset.Beginning))]);
-        List<HistoryEntry> stored = [];
-        await _workload.Cluster.WaitUntilAsync($"{topic} is read to its end", async () =>
+        PlannedRecord record = _judge.Plan(waits.Client, new(topic, partition), recordBytes);
+        _sentAt.Add(Stopwatch.GetTimestamp());
+        waits.Begin(record.Id);
+        return library.SendAsync(record, [setting], (_, offset, error) =>
         {
-            while (await consumer.ConsumeOneAsync(TimeSpan.FromMilliseconds(100)) is { } read)
-                stored.Add(new HistoryEntry(EntryKind.Stored, "", read.Partition, read.Offset, long.Parse(read.Value!, provider: null)));
-            return ends.All(end => consumer.GetPosition(end.Item).Value >= end.EnsureSuccess().Offset.Value);
+            if (error is not null) waits.Fail(error);
+            waits.End(record.Id);
+            _judge.NoteOutcome(record, offset, error);
         });
-        return stored;
     }
 }

@@ -24,7 +24,7 @@ internal sealed record OutageFault(string Name, string Description, Func<Cast, C
     /// <summary>True if the harm would show only late, so that the fault must not end early.</summary>
     public bool LastsWhole { get; init; }
 
-    /// <inheritdoc cref="Workload.RecordBytes"/>
+    /// <summary>The least size of plain records.</summary>
     public int RecordBytes { get; init; }
 
     /// <summary>Says whether the problems that <c>cluster health</c> has printed name the culprit.</summary>

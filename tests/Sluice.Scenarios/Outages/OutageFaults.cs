@@ -14,27 +14,28 @@ internal static class OutageFaults
         new("rejected", "A firewall resets all between S and the other nodes", static cast =>
         {
             cast.Sick.RejectArriving(From(cast.Others));
-            foreach (OutageNode other in cast.Others) other.RejectArriving(From([cast.Sick]));
+            foreach (NamespaceNode other in cast.Others) other.RejectArriving(From([cast.Sick]));
         }),
         new("silent", "All packets of S are dropped", static cast =>
         {
             cast.Sick.DropArriving("iifname eth0");
             cast.Sick.DropLeaving();
         }) { DropsClients = true },
-        new("broker-port-in", "The port for brokers of S is closed", static cast => Close(cast.Sick, OutageNode.BrokerPort))
+        new("broker-port-in", "The port for brokers of S is closed", static cast => Close(cast.Sick, NamespaceNode.BrokerPort))
         {
             NeedsBroker = true,
         },
         new("broker-port-out", "S can't reach the others' ports for brokers", static cast =>
         {
-            foreach (OutageNode other in cast.Others) other.DropArriving($"ip saddr {cast.Sick.Address} tcp dport {OutageNode.BrokerPort}");
+            foreach (NamespaceNode other in cast.Others)
+                other.DropArriving($"ip saddr {cast.Sick.Host} tcp dport {NamespaceNode.BrokerPort}");
         }) { NeedsBroker = true },
         new("mtu", $"Packets above {LargestPacketBytes} bytes are dropped between S and the other brokers", static cast =>
         {
             foreach (string port in new[] { "sport", "dport" })
-                Cut(cast.Sick, cast.Others, $"tcp {port} {OutageNode.BrokerPort} meta length > {LargestPacketBytes}");
+                Cut(cast.Sick, cast.Others, $"tcp {port} {NamespaceNode.BrokerPort} meta length > {LargestPacketBytes}");
         }) { NeedsBroker = true, RecordBytes = 2 * LargestPacketBytes },
-        new("client-port", "The port for clients of S is closed", static cast => Close(cast.Sick, OutageNode.ClientPort))
+        new("client-port", "The port for clients of S is closed", static cast => Close(cast.Sick, NamespaceNode.ClientPort))
         {
             NeedsBroker = true, DropsClients = true,
         },
@@ -44,27 +45,27 @@ internal static class OutageFaults
             IsNamedIn = NamesAnEnd, LastsWhole = true,
         },
         new("flapping", "One link is down for 3 s and up for 2 s", FlapAsync) { IsNamedIn = NamesAnEnd, LastsWhole = true },
-        new("data-disk", "The data disk of S hangs", static cast => cast.Sick.Machine.SetDisk(DiskState.Hung, cast.Sick.DataDirectory))
+        new("data-disk", "The data disk of S hangs", static cast => cast.Machine.SetDisk(DiskState.Hung, cast.Sick.DataDirectory))
         {
             NeedsBroker = true,
         },
-        new("only-disk", "The only disk of S hangs", static cast => cast.Sick.Machine.SetDisk(DiskState.Hung, cast.Sick.Folder)),
-        new("fsync", "Only fsync hangs on S", static cast => cast.Sick.Machine.SetDisk(DiskState.FlushesHung, cast.Sick.Folder))
+        new("only-disk", "The only disk of S hangs", static cast => cast.Machine.SetDisk(DiskState.Hung, cast.Sick.Folder)),
+        new("fsync", "Only fsync hangs on S", static cast => cast.Machine.SetDisk(DiskState.FlushesHung, cast.Sick.Folder))
         {
             LastsWhole = true,
         },
         new("slow-disk", $"Each write of S takes {SickMachine.SlowDiskMs} ms",
-            static cast => cast.Sick.Machine.SetDisk(DiskState.Slow, cast.Sick.Folder)),
-        new("clock", "The clock of S is 30 days ahead", static cast => cast.Sick.Machine.SetClockAhead(TimeSpan.FromDays(30))),
+            static cast => cast.Machine.SetDisk(DiskState.Slow, cast.Sick.Folder)),
+        new("clock", "The clock of S is 30 days ahead", static cast => cast.Machine.SetClockAhead(TimeSpan.FromDays(30))),
         new("kill", "S is killed", static cast => cast.Sick.Kill()),
         new("no-quorum", "The quorum is lost, and all brokers run", static cast =>
         {
-            foreach (OutageNode controller in cast.Cluster.Controllers) Close(controller, OutageNode.QuorumPort);
+            foreach (NamespaceNode controller in cast.Cluster.Controllers) Close(controller, NamespaceNode.QuorumPort);
         }) { IsNamedIn = static (_, _) => true, LastsWhole = true },
         new("new-node", "A new node's port for brokers is closed", AddUnreachableBrokerAsync)
         {
             IsNamedIn = static (cast, problems) => HealthWatch.Names(problems, cast.Cluster.All.Count + 1)
-                && problems.Contains($"{OutageNode.BrokerPort}", StringComparison.Ordinal),
+                && problems.Contains($"{NamespaceNode.BrokerPort}", StringComparison.Ordinal),
             LastsWhole = true,
         },
     ];
@@ -72,15 +73,15 @@ internal static class OutageFaults
     private static bool NamesAnEnd(Cast cast, string problems) =>
         HealthWatch.Names(problems, cast.Sick.Id) || HealthWatch.Names(problems, cast.Peer.Id);
 
-    private static void Close(OutageNode node, int port) => node.DropArriving($"tcp dport {port}");
+    private static void Close(NamespaceNode node, int port) => node.DropArriving($"tcp dport {port}");
 
-    private static string From(IEnumerable<OutageNode> nodes) =>
-        $"ip saddr {{ {string.Join(", ", nodes.Select(static node => node.Address))} }}";
+    private static string From(IEnumerable<NamespaceNode> nodes) =>
+        $"ip saddr {{ {string.Join(", ", nodes.Select(static node => node.Host))} }}";
 
-    private static void Cut(OutageNode node, IEnumerable<OutageNode> others, string condition = "")
+    private static void Cut(NamespaceNode node, IEnumerable<NamespaceNode> others, string condition = "")
     {
         node.DropArriving($"{From(others)} {condition}");
-        foreach (OutageNode other in others) other.DropArriving($"ip saddr {node.Address} {condition}");
+        foreach (NamespaceNode other in others) other.DropArriving($"ip saddr {node.Host} {condition}");
     }
 
     private static async Task<string?> FlapAsync(Cast cast, CancellationToken end)
@@ -89,8 +90,8 @@ internal static class OutageFaults
         {
             Cut(cast.Sick, [cast.Peer]);
             await Task.Delay(LinkDownMs, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cast.Sick.Heal();
-            cast.Peer.Heal();
+            cast.Sick.OpenFirewall();
+            cast.Peer.OpenFirewall();
             await Task.Delay(LinkUpMs, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         return null;
@@ -98,15 +99,15 @@ internal static class OutageFaults
 
     private static async Task<string?> AddUnreachableBrokerAsync(Cast cast, CancellationToken end)
     {
-        using OutageNode added = cast.Cluster.PrepareNewBroker();
-        Close(added, OutageNode.BrokerPort);
+        using NamespaceNode added = cast.Cluster.PrepareNewBroker();
+        Close(added, NamespaceNode.BrokerPort);
         added.Start();
         await Task.Delay(Timeout.Infinite, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await CheckAndRemoveAsync(cast.Cluster, added);
     }
 
     /// <summary>A topic that is created now must get no replica on the new broker.</summary>
-    private static async Task<string?> CheckAndRemoveAsync(OutageCluster cluster, OutageNode added)
+    private static async Task<string?> CheckAndRemoveAsync(OutageCluster cluster, NamespaceNode added)
     {
         const string Topic = "after-the-new-node";
         bool isRegistered = (await cluster.Admin.DescribeClusterAsync()).Brokers.Any(broker => broker.Id == added.Id);
@@ -119,7 +120,7 @@ internal static class OutageFaults
         });
         await cluster.Admin.DeleteTopicAsync(Topic);
         added.Kill();
-        added.Heal();
+        added.OpenFirewall();
         if (!isRegistered) return $"node {added.Id} has not registered before the fault ended";
         await cluster.Admin.UnregisterBrokerAsync(added.Id);
         return replicas > 0 ? $"node {added.Id} got {replicas} replicas" : null;

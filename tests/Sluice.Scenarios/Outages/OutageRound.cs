@@ -4,7 +4,7 @@ using static Sluice.Scenarios.Outages.OutageResult;
 namespace Sluice.Scenarios.Outages;
 
 /// <summary>Plays one fault with fresh topics and clients, heals the cluster, and judges what the clients have seen.</summary>
-internal sealed class OutageRound(Cast cast, OutageFault fault, Workload workload)
+internal sealed class OutageRound(Cast cast, OutageFault fault, string topic)
 {
     /// <summary>The longest time that a sick node may cost a client.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(8);
@@ -26,14 +26,11 @@ internal sealed class OutageRound(Cast cast, OutageFault fault, Workload workloa
 
     private TimeSpan? ReplacedAfter => _replacedAt is { } time ? Stopwatch.GetElapsedTime(_beganAt, time) : null;
 
-    public async Task<OutageResult> PlayAsync(JavaClients? java)
+    public async Task<OutageResult> PlayAsync(IReadOnlyList<ClientLibrary> libraries)
     {
         IReadOnlyList<int>[] replicas = cast.PlaceReplicas();
-        await _cluster.CreateTopicsAsync(replicas, workload.Topic, workload.TransactionTopic);
-
-        // After an exception the process ends. Closing clients that are stuck would only delay that.
-        var load = new Load(workload, java);
-        await load.WaitUntilFluentAsync();
+        using var load = new Load(_cluster, libraries, topic, fault.RecordBytes);
+        await load.StartAsync(replicas);
         await _cluster.MoveCoordinatorsAsync(replicas[0]);
         await Task.Delay(Load.Fluent);
         await load.WaitUntilFluentAsync();
@@ -52,21 +49,21 @@ internal sealed class OutageRound(Cast cast, OutageFault fault, Workload workloa
         if (lostLate > 0) _problems.Add($"the replaced leader acknowledged {lostLate} records with acks=1");
         cells.Add(("Lost with acks=1", $"{lost}"));
         cells.Add(("With acks=all", problems.Count == 0 ? "intact" : "HARMED"));
-        await _cluster.Admin.DeleteTopicsAsync([workload.Topic, workload.TransactionTopic]);
+        await _cluster.Admin.DeleteTopicsAsync([topic, load.TransactionTopic]);
         return new OutageResult(cells, [.. _problems, .. problems]);
     }
 
     private async Task SufferAsync(Load load, int firstLeader)
     {
-        await using KafkaClient witness = _cluster.ConnectAs("witness");
-        await OutageCluster.AskForLeaderAsync(witness, cast.Witness, workload.Topic);
+        await using KafkaClient witness = _cluster.ConnectWith("client.id=witness");
+        await OutageCluster.AskForLeaderAsync(witness, cast.Witness, topic);
         using var end = new CancellationTokenSource();
         Task<string?> playing = fault.PlayAsync(cast, end.Token);
         _beganAt = Stopwatch.GetTimestamp();
         Task watching = _health.WatchAsync(problems => fault.IsNamedIn(cast, problems), end.Token);
         while (Stopwatch.GetElapsedTime(_beganAt) < _cluster.Options.FaultLength && !MayEndEarly(load))
         {
-            if (_replacedAt is null && await OutageCluster.AskForLeaderAsync(witness, cast.Witness, workload.Topic) is { } leader
+            if (_replacedAt is null && await OutageCluster.AskForLeaderAsync(witness, cast.Witness, topic) is { } leader
                 && leader != firstLeader) _replacedAt = Stopwatch.GetTimestamp();
             await Task.Delay(100);
         }

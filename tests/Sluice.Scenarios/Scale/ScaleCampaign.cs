@@ -4,39 +4,39 @@ using Sluice.Scenarios.Capacity;
 namespace Sluice.Scenarios.Scale;
 
 /// <summary>Measures ordinary events in a large cluster, at a size and at ten times that size: <c>./campaign scale</c>.</summary>
-internal sealed class ScaleCampaign(ScaleOptions options, ScaleTable table, bool isKafka)
+internal sealed class ScaleCampaign(Campaign campaign, ScaleOptions options, ScaleTable table, bool isKafka)
 {
     private const int StormPartitions = 30_000;
     private const int RestartPartitions = 100_000;
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
-    public static int Run(string[] words)
+    public static void Run(Campaign campaign)
     {
-        if (ScaleOptions.Parse(words) is not { } options) return CampaignOptions.Refuse();
-        if (!OperatingSystem.IsLinux() || !Installed.Has("ss") || !Installed.Has("time"))
-            return CampaignOptions.Refuse("This campaign needs Linux, ss and GNU time.");
-        if (options.RunsKafka && ApacheKafka.Missing is { } missing) return CampaignOptions.Refuse(missing);
-        if (options.Hold > TimeSpan.Zero) return Hold(options);
-
+        var options = new ScaleOptions(campaign);
+        Needs.Linux("ss", "time");
+        if (options.RunsKafka) Needs.Kafka();
+        campaign.Begin();
+        if (options.Hold > TimeSpan.Zero)
+        {
+            Hold(campaign, options);
+            return;
+        }
         var table = new ScaleTable();
-        if (options.RunsSluice) new ScaleCampaign(options, table, isKafka: false).RunCells();
-        if (options.RunsKafka) new ScaleCampaign(options, table, isKafka: true).RunCells();
-        int missed = table.Print();
-        Console.WriteLine(missed == 0 ? "no goal was missed" : $"FAILED {missed}; repeat: ./campaign scale {string.Join(' ', words)}");
-        return missed == 0 ? 0 : 1;
+        if (options.RunsSluice) new ScaleCampaign(campaign, options, table, isKafka: false).RunCells();
+        if (options.RunsKafka) new ScaleCampaign(campaign, options, table, isKafka: true).RunCells();
+        if (table.Print() is > 0 and int missed) campaign.Report($"{missed} goals were missed");
     }
 
-    private static int Hold(ScaleOptions options)
+    private static void Hold(Campaign campaign, ScaleOptions options)
     {
         using var cluster = new ScaleCluster(options, options.RunsKafka);
-        using var cleanup = new SignalCleanup(cluster.EndNodes);
+        campaign.Defer(cluster.EndNodes);
         Start(cluster);
         cluster.GrowTo(options.Brokers, options.Partitions);
         CommandCell.CreateGroups(cluster, options.Groups);
         Console.WriteLine($"ready for {options.Hold}: export SLUICE_BOOTSTRAP_SERVER={cluster.Brokers[0].Bootstrap}");
         cluster.TryAwait(static () => false, options.Hold);
-        return 0;
     }
 
     private static void Start(ScaleCluster cluster)
@@ -85,7 +85,7 @@ internal sealed class ScaleCampaign(ScaleOptions options, ScaleTable table, bool
     private void RunInCluster(Cell[] cells)
     {
         using var cluster = new ScaleCluster(options, isKafka);
-        using var cleanup = new SignalCleanup(cluster.EndNodes);
+        campaign.Defer(cluster.EndNodes);
         if (!TryRun("start", "5 nodes", () => Start(cluster))) return;
         foreach (Cell cell in cells)
         {
@@ -114,7 +114,7 @@ internal sealed class ScaleCampaign(ScaleOptions options, ScaleTable table, bool
     private void RunCompaction()
     {
         using var node = new NodeProcess(1, isKafka ? ApacheKafka.Program : options.Program) { KeepsFiles = options.KeepsFiles };
-        using var cleanup = new SignalCleanup(node.Dispose);
+        campaign.Defer(node.Dispose);
         if (!TryRun("start", "1 node", () => NodeProcess.Standalone(node, ["log.cleaner.backoff.ms=500", .. options.Settings]))) return;
         foreach (int logs in options.Divisors.Select(divisor => options.Logs / divisor))
         {

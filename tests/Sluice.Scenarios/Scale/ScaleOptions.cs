@@ -1,84 +1,41 @@
 namespace Sluice.Scenarios.Scale;
 
 /// <summary>The options of <c>./campaign scale</c>. Each size is the larger of the two at which its cell runs.</summary>
-internal sealed class ScaleOptions
+internal sealed class ScaleOptions(Campaign campaign)
 {
-    private static readonly string[] AllCells = ["idle", "storm", "commands", "leaders", "zone", "compaction"];
+    public string Program { get; } = campaign.Program;
 
-    private readonly Dictionary<string, int> _numbers = new()
-    {
-        ["--brokers"] = 200,
-        ["--partitions"] = 1_000_000,
-        ["--kafka-partitions"] = int.MaxValue,
-        ["--topics"] = 10_000,
-        ["--groups"] = 10_000,
-        ["--clients"] = 500,
-        ["--logs"] = 2_000,
-        ["--seconds"] = 180,
-        ["--hold"] = 0,
-    };
-
-    public string Program { get; private set; } = SluiceProgram.Path;
-
-    public string[] Cells { get; private set; } = AllCells;
+    public string[] Cells { get; } = campaign.Choices("--cells", ["idle", "storm", "commands", "leaders", "zone", "compaction"]);
 
     /// <summary>More settings of all nodes.</summary>
-    public List<string> Settings { get; } = [];
+    public string[] Settings { get; } = campaign.All("--set");
 
-    public bool RunsSluice { get; private set; } = true;
+    public bool RunsSluice { get; } = !campaign.Flag("--only-kafka");
 
-    public bool RunsKafka { get; private set; }
+    public bool RunsKafka { get => field || !RunsSluice; } = campaign.Flag("--kafka");
 
-    public bool KeepsFiles { get; private set; }
+    public bool KeepsFiles { get; } = campaign.Flag("--keep");
 
     /// <summary>By what the sizes are divided, for one run of a cell after the other.</summary>
-    public int[] Divisors { get; private set; } = [10, 1];
+    public int[] Divisors { get; } = campaign.Flag("--one-size") ? [1] : [10, 1];
 
-    public int Brokers => _numbers["--brokers"];
+    public int Brokers { get; } = campaign.Number("--brokers", 200, least: 10);
 
-    public int Partitions => _numbers["--partitions"];
+    public int Partitions { get; } = campaign.Number("--partitions", 1_000_000, least: 10 * ScaleCluster.SmallTopic);
 
     /// <summary>Apache Kafka leaves out the cells with more partitions.</summary>
-    public int KafkaPartitions => Math.Min(Partitions, _numbers["--kafka-partitions"]);
+    public int KafkaPartitions { get => Math.Min(field, Partitions); } = campaign.Number("--kafka-partitions", int.MaxValue);
 
-    public int Topics => Math.Min(_numbers["--topics"], Partitions / ScaleCluster.SmallTopic);
+    public int Topics { get => Math.Min(field, Partitions / ScaleCluster.SmallTopic); } = campaign.Number("--topics", 10_000, least: 10);
 
-    public int Groups => _numbers["--groups"];
+    public int Groups { get; } = campaign.Number("--groups", 10_000, least: 10);
 
-    public int Clients => _numbers["--clients"];
+    public int Clients { get; } = campaign.Number("--clients", 500, least: 1);
 
-    public int Logs => _numbers["--logs"];
+    public int Logs { get; } = campaign.Number("--logs", 2_000, least: 10);
 
     /// <summary>The limit of each wait.</summary>
-    public TimeSpan Patience => TimeSpan.FromSeconds(_numbers["--seconds"]);
+    public TimeSpan Patience { get; } = TimeSpan.FromSeconds(campaign.Number("--seconds", 180));
 
-    public TimeSpan Hold => TimeSpan.FromSeconds(_numbers["--hold"]);
-
-    /// <summary>Returns null if an option is wrong.</summary>
-    public static ScaleOptions? Parse(string[] words)
-    {
-        var options = new ScaleOptions();
-        if (!words.Where(word => !options.TrySetFlag(word)).Chunk(2).All(options.TrySet)) return null;
-        bool hasTenths = options is { Brokers: >= 10, Topics: >= 10, Groups: >= 10, Logs: >= 10, Clients: > 0 };
-        return hasTenths ? options : null;
-    }
-
-    private bool TrySetFlag(string word)
-    {
-        if (word == "--kafka") RunsKafka = true;
-        else if (word == "--only-kafka") (RunsKafka, RunsSluice) = (true, false);
-        else if (word == "--one-size") Divisors = [1];
-        else if (word == "--keep") KeepsFiles = true;
-        else return false;
-        return true;
-    }
-
-    private bool TrySet(string[] option)
-    {
-        if (option is ["--program", var file] && File.Exists(file)) Program = Path.GetFullPath(file);
-        else if (option is ["--cells", var cells] && cells.Split(',').All(AllCells.Contains)) Cells = cells.Split(',');
-        else if (option is ["--set", var setting]) Settings.Add(setting);
-        else return CampaignOptions.TrySetNumber(_numbers, option);
-        return true;
-    }
+    public TimeSpan Hold { get; } = TimeSpan.FromSeconds(campaign.Number("--hold", 0));
 }

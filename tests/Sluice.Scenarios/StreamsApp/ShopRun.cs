@@ -15,7 +15,6 @@ internal sealed class ShopRun(ProcessCluster cluster, Instance[] instances, int 
 
     public async Task RunAsync(int faults, int nodeFaults)
     {
-        using var cleanup = new SignalCleanup(KillInstances);
         await using KafkaClient kafka = cluster.Connect();
         using CancellationTokenSource stopWriting = new(), stopReading = new();
         var traffic = new Traffic(kafka, _ledger, new Random(seed));

@@ -33,7 +33,7 @@ internal sealed class StoreFaults : IDisposable
         int pieces = _random.Next(2, 12);
         await KillAtRequestAsync(leader, text => atMark
             ? text.StartsWith("PUT ", StringComparison.Ordinal) && text.Contains(".done", StringComparison.Ordinal)
-            : text.Contains(NumberedRecords.Filler, StringComparison.Ordinal) && Interlocked.Decrement(ref pieces) == 0);
+            : text.Contains(UploadRun.Filler, StringComparison.Ordinal) && Interlocked.Decrement(ref pieces) == 0);
         return atMark ? "the mark of a stored segment was held back" : "the rest of a segment was held back";
     }
 

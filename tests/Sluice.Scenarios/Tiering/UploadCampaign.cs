@@ -3,49 +3,28 @@ namespace Sluice.Scenarios.Tiering;
 /// <summary>Starts a store and three nodes for each <see cref="UploadRun"/>: <c>./campaign uploads</c>.</summary>
 internal static class UploadCampaign
 {
-    public static async Task<int> RunAsync(string[] words)
+    public static async Task RunAsync(Campaign campaign)
     {
-        string program = SluiceProgram.Path;
-        string[] servers = StoreServer.Names;
-        Dictionary<string, int> numbers = new() { ["--kills"] = 12, ["--seed"] = Random.Shared.Next(1_000_000), ["--port"] = 23_000 };
-        foreach (string[] option in words.Chunk(2))
-        {
-            if (option is ["--program", var file]) program = Path.GetFullPath(file);
-            else if (option is ["--on", var name] && StoreServer.Names.Contains(name)) servers = [name];
-            else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
-        }
-        bool hasPassed = true;
-        foreach (string server in servers)
-        {
-            Console.WriteLine($"repeat: ./campaign uploads --on {server} {CampaignOptions.Format(numbers)}");
-            using var store = new StoreServer(server, numbers["--port"]);
-            using var cluster = new ProcessCluster(program, 3, numbers["--port"]);
-            hasPassed &= await PlayAsync(cluster, store, new Random(numbers["--seed"]), numbers["--kills"]);
-        }
-        return hasPassed ? 0 : 1;
+        string[] servers = campaign.Choices("--on", StoreServer.Names);
+        (int kills, int seed, int port) = (campaign.Number("--kills", 12), campaign.Seed(), campaign.Port(23_000));
+        Needs.Linux("kcat");
+        campaign.Begin();
+        foreach (string server in servers) await campaign.PlayAsync(() => PlayAsync(campaign, server, port, new Random(seed), kills));
     }
 
-    private static async Task<bool> PlayAsync(ProcessCluster cluster, StoreServer store, Random random, int kills)
+    private static async Task PlayAsync(Campaign campaign, string server, int port, Random random, int kills)
     {
-        using var cleanup = new SignalCleanup(cluster.Kill, store.Kill);
+        Console.WriteLine($"on {server}");
+        var store = campaign.Own(new StoreServer(server, port));
+        var cluster = campaign.Own(new ProcessCluster(campaign.Program, 3, port));
         using var faults = new StoreFaults(store, cluster.Nodes, random);
-        try
-        {
-            await store.StartAsync();
-            await cluster.StartAsync(
-                "remote.log.storage.system.enable=true", $"sluice.remote.storage.url={store.Address}",
-                $"sluice.remote.storage.access.key.id={store.Address.KeyId}", $"sluice.remote.storage.secret={store.Address.Secret}",
-                "remote.log.manager.task.interval.ms=1000", "log.retention.check.interval.ms=1000", "log.initial.task.delay.ms=0",
-                "log.segment.bytes=1048576", "log.local.retention.ms=3000", "log.segment.delete.delay.ms=100",
-                "broker.session.timeout.ms=5000", "auto.leader.rebalance.enable=false");
-            await new UploadRun(cluster, store, faults, random).RunAsync(kills);
-            Console.WriteLine("all promises kept");
-            return true;
-        }
-        catch (Exception failure)
-        {
-            Console.WriteLine($"FAILED: {failure}\nlogs: {string.Join(' ', cluster.KeepFiles())}");
-            return false;
-        }
+        await store.StartAsync();
+        await cluster.StartAsync(
+            "remote.log.storage.system.enable=true", $"sluice.remote.storage.url={store.Address}",
+            $"sluice.remote.storage.access.key.id={store.Address.KeyId}", $"sluice.remote.storage.secret={store.Address.Secret}",
+            "remote.log.manager.task.interval.ms=1000", "log.retention.check.interval.ms=1000", "log.initial.task.delay.ms=0",
+            "log.segment.bytes=1048576", "log.local.retention.ms=3000", "log.segment.delete.delay.ms=100",
+            "broker.session.timeout.ms=5000", "auto.leader.rebalance.enable=false");
+        await new UploadRun(cluster, store, faults, random).RunAsync(kills);
     }
 }

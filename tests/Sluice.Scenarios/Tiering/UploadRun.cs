@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Xunit;
 
 namespace Sluice.Scenarios.Tiering;
@@ -10,13 +11,21 @@ internal sealed class UploadRun(ProcessCluster cluster, StoreServer store, Store
 
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
+    /// <summary>A text that each record contains.</summary>
+    public static readonly string Filler = new('x', RecordBytes - PlannedRecord.LeastBytes);
+
     private const string Payments = "payments";
+    private const int RecordBytes = 1_008;
 
     private static readonly TopicPartition[] Partitions = [new(Topic, 0), new(Topic, 1), new(Topic, 2), new(Payments, 0)];
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly JudgedTopic _events = new(Topic, partitions: 3, RecordBytes) { RoundRecords = 50, PauseMs = 150 };
 
     private IAdminClient Admin => cluster.Admin;
+
+    /// <summary>How many records of each partition were acknowledged.</summary>
+    private int Acknowledged => (int)_events.ReadEnds().Min();
 
     public async Task RunAsync(int kills)
     {
@@ -26,66 +35,91 @@ internal sealed class UploadRun(ProcessCluster cluster, StoreServer store, Store
             new NewTopic(Payments) { Replicas = [[1, 2, 3]], Configs = tiered },
         ]);
         await using KafkaClient kafka = cluster.Connect();
-        var records = new NumberedRecords(kafka, cluster.Servers);
-        List<int> committed = await records.WriteTransactionsAsync(Payments);
-        using var stop = new CancellationTokenSource();
-        Task writing = records.WriteAsync(Topic, stop.Token);
-        try
-        {
-            await DisturbAsync(records, kills);
-        }
-        finally
-        {
-            await stop.CancelAsync();
-            await writing;
-        }
+        List<int> committed = await WriteTransactionsAsync(kafka);
+        await _events.WriteDuringAsync(kafka, () => DisturbAsync(kills));
 
-        Assert.All((await OffsetsAsync(OffsetSpec.Latest))[..NumberedRecords.Partitions], end => Assert.Equal(records.Acknowledged, end));
+        Assert.All((await OffsetsAsync(OffsetSpec.Latest))[.._events.Partitions], end => Assert.Equal(Acknowledged, end));
         await UntilAsync("the leaders have no records on their disks", async () =>
             Enumerable.SequenceEqual(await OffsetsAsync(OffsetSpec.EarliestLocal), await OffsetsAsync(OffsetSpec.Latest)));
-        await ExpectAsync(records, [0, 0, 0]);
-        records.Expect(Payments, 0, committed);
-        await ExpireAsync(records);
+        await ExpectAsync([0, 0, 0]);
+        ExpectRecords(Payments, 0, committed);
+        await ExpireAsync();
         await DeleteAsync();
     }
 
-    private async Task DisturbAsync(NumberedRecords records, int kills)
+    /// <summary>Writes transactions that span segments, and aborts every other one. Returns the offsets of committed records.</summary>
+    private async Task<List<int>> WriteTransactionsAsync(KafkaClient kafka)
+    {
+        const int Transactions = 10, Records = 400;
+        await using var producer =
+            kafka.CreateProducer<Null, byte[]>(new() { TransactionalId = Payments, CompressionType = CompressionType.None });
+        List<int> committed = [];
+        for (int number = 0; number < Transactions; number++)
+        {
+            await using ITransaction<Null, byte[]> transaction = await producer.BeginTransactionAsync();
+            foreach (int offset in Enumerable.Range(number * (Records + 1), Records))
+            {
+                PlannedRecord record = _events.Judge.Plan(Payments, new(Payments, 0), RecordBytes);
+                await transaction.EnqueueAsync(record.ToProducerRecord());
+                _events.Judge.NoteOutcome(record, offset);
+                if (number % 2 != 0) committed.Add(offset);
+            }
+            await producer.FlushAsync();
+            await (number % 2 == 0 ? transaction.AbortAsync() : transaction.CommitAsync());
+        }
+        return committed;
+    }
+
+    /// <summary>Fails unless the committed records of a partition begin with exactly these, for kcat, which uses librdkafka.</summary>
+    private void ExpectRecords(string topic, int partition, IReadOnlyList<int> offsets)
+    {
+        string output = SluiceProgram.Succeed(
+            "timeout", $"{Patience.TotalSeconds}", "kcat", "-Ceq", "-b", cluster.Servers, "-t", topic, "-p", $"{partition}",
+            "-o", "beginning", "-c", $"{offsets.Count}", "-X", "check.crcs=true", "-X", "auto.offset.reset=error", "-f", "%o %s\n");
+        string[][] lines = [.. output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(static line => line.Split(' ', 2))];
+        Assert.Equal(offsets.Select(static offset => $"{offset}"), lines.Select(static line => line[0]));
+        foreach ((int offset, string[] line) in offsets.Zip(lines))
+            _events.Judge.NoteRead("kcat", ReadRecord.Parse(new(topic, partition), offset, Encoding.ASCII.GetBytes(line[1])));
+        _events.Judge.ThrowIfFailed();
+    }
+
+    private async Task DisturbAsync(int kills)
     {
         await HealAsync();
         await UntilAsync("records have left the disks", async () =>
             (await OffsetsAsync(OffsetSpec.EarliestLocal)).All(static at => at > 0));
         for (int hits = 0, misses = 0; hits < kills;)
         {
-            int partition = random.Next(NumberedRecords.Partitions);
+            int partition = random.Next(_events.Partitions);
             string? proof = await faults.KillInUploadAsync(cluster.Nodes[partition], partition, atMark: (hits + misses) % 3 == 2);
             Say($"node {partition + 1} was killed: {proof ?? "too late, so that doesn't count"}");
             if (proof is not null) hits++;
             else Assert.True(++misses < 5 * kills, "The kills don't hit uploads.");
 
             // In half of the cases, the node stays down until another one has taken over its partition.
-            if (random.Next(2) == 0) await WaitForRecordsAsync(records, 1_500);
+            if (random.Next(2) == 0) await WaitForRecordsAsync(1_500);
             await HealAsync();
         }
         foreach (Loss loss in (Loss[])[Loss.Responses, Loss.Everything])
         {
-            await faults.TakeStoreAwayAsync(loss, () => WaitForRecordsAsync(records, 2_500));
-            int written = records.Acknowledged;
+            await faults.TakeStoreAwayAsync(loss, () => WaitForRecordsAsync(2_500));
+            int written = Acknowledged;
             await UntilAsync("the uploads have caught up", async () =>
-                (await OffsetsAsync(OffsetSpec.LatestTiered))[..NumberedRecords.Partitions].All(at => at >= written));
+                (await OffsetsAsync(OffsetSpec.LatestTiered))[.._events.Partitions].All(at => at >= written));
             Say("producers went on without the store, and the uploads have caught up");
         }
         NodeProcess emptied = cluster.Nodes[0];
         emptied.Kill();
         foreach (TopicPartition partition in Partitions) Directory.Delete($"{emptied.DataDirectory}/{partition}", recursive: true);
-        await WaitForRecordsAsync(records, 500);
+        await WaitForRecordsAsync(500);
         await HealAsync();
-        records.Expect(Topic, 0, [.. Enumerable.Range(0, records.Acknowledged)]);
+        ExpectRecords(Topic, 0, [.. Enumerable.Range(0, Acknowledged)]);
         Say("node 1 has lost its logs, leads again, and serves all records");
     }
 
-    private async Task ExpireAsync(NumberedRecords records)
+    private async Task ExpireAsync()
     {
-        int kept = records.Acknowledged / 2;
+        int kept = Acknowledged / 2;
         await HealAsync();
         Task killing = faults.KillInDeletionAsync(cluster.Nodes[1], 1);
         await Admin.AlterConfigAsync(ConfigTarget.Topic(Topic), [ConfigChange.Set("retention.bytes", $"{kept * 1_000L}")]);
@@ -95,10 +129,10 @@ internal sealed class UploadRun(ProcessCluster cluster, StoreServer store, Store
 
         // A segment has about 1,000 records, and a record a little more than 1,000 bytes.
         await UntilAsync("retention is done", async () =>
-            (await OffsetsAsync(OffsetSpec.Earliest))[..NumberedRecords.Partitions].All(at => at > kept - 1_100));
+            (await OffsetsAsync(OffsetSpec.Earliest))[.._events.Partitions].All(at => at > kept - 1_100));
         long[] starts = await OffsetsAsync(OffsetSpec.Earliest);
         Assert.All(starts, start => Assert.True(start < kept * 1.05, $"Retention has deleted {start} records, and not {kept}."));
-        await ExpectAsync(records, starts);
+        await ExpectAsync(starts);
     }
 
     private async Task DeleteAsync()
@@ -116,15 +150,15 @@ internal sealed class UploadRun(ProcessCluster cluster, StoreServer store, Store
         Say("one topic was deleted and one left tiered storage, all nodes were killed, and the store has become empty");
     }
 
-    private async Task ExpectAsync(NumberedRecords records, long[] starts)
+    private async Task ExpectAsync(long[] starts)
     {
         int objects = await ExpectStoreAsync(
             [.. Partitions.Zip(await OffsetsAsync(OffsetSpec.Earliest), await OffsetsAsync(OffsetSpec.Latest))]);
         int read = 0;
-        for (int partition = 0; partition < NumberedRecords.Partitions; partition++)
+        for (int partition = 0; partition < _events.Partitions; partition++)
         {
-            int[] offsets = [.. Enumerable.Range(0, records.Acknowledged).Skip((int)starts[partition])];
-            records.Expect(Topic, partition, offsets);
+            int[] offsets = [.. Enumerable.Range(0, Acknowledged).Skip((int)starts[partition])];
+            ExpectRecords(Topic, partition, offsets);
             read += offsets.Length;
         }
         Say($"kcat has read {read:N0} records from the store, once and in order; none of its {objects} objects is an orphan");
@@ -156,10 +190,10 @@ internal sealed class UploadRun(ProcessCluster cluster, StoreServer store, Store
     private async Task<long[]> OffsetsAsync(OffsetSpec at) =>
         [.. (await Admin.ListOffsetsAsync(Partitions, at)).Select(static result => (long)result.EnsureSuccess().Offset)];
 
-    private static Task WaitForRecordsAsync(NumberedRecords records, int more)
+    private Task WaitForRecordsAsync(int more)
     {
-        int wanted = records.Acknowledged + more;
-        return UntilAsync("more records are acknowledged", () => Task.FromResult(records.Acknowledged >= wanted));
+        int wanted = Acknowledged + more;
+        return UntilAsync("more records are acknowledged", () => Task.FromResult(Acknowledged >= wanted));
     }
 
     private static Task UntilAsync(string what, Func<Task<bool>> condition) => Until.ClusterSaysAsync(what, condition, Patience);
