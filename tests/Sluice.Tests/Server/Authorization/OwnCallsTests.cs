@@ -1,7 +1,6 @@
 using System.Collections;
 using Sluice.Metadata.Acls;
 using Sluice.Metadata.Audit;
-using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -17,8 +16,6 @@ namespace Sluice.Tests.Server.Authorization;
 /// <summary>Makes each of Sluice's own calls without each of its permissions, and then with all of them.</summary>
 public sealed class OwnCallsTests
 {
-    private const int TimeoutMs = 5_000;
-
     /// <summary>These are recorded only if there is something to give up.</summary>
     private static readonly string?[] WithoutEffect = [AuditActions.TopicAcceptLoss, AuditActions.GroupGiveUpLetters];
 
@@ -33,7 +30,7 @@ public sealed class OwnCallsTests
     {
         OwnCall call = OwnCalls.All.Single(one => one.Name == name);
         (SteppedClient admin, SteppedClient alice) = Start(call);
-        IMessage request = RequestOf(name);
+        IMessage request = OwnRequests.Create(name, _topic, _deleted);
         OwnCall? recognized = Array.Find(OwnCalls.All, one => one.Api == call.Api && one.Route?.Recognizes(request) == true);
         Assert.Equal(call.Route is null ? null : name, recognized?.Name);
         Assert.NotEmpty(call.Needs);
@@ -42,12 +39,12 @@ public sealed class OwnCallsTests
         foreach (Need missing in call.Needs)
         {
             GrantOnly(admin, call.Needs.Except([missing]));
-            Assert.True(IsDenied(request, Send(alice, request)), $"It is served without {missing}.");
+            Assert.True(IsDenied(request, OwnRequests.Send(alice, request)), $"It is served without {missing}.");
         }
         Assert.Empty(ActionsOfAlice(admin)[earlier..]);
 
         GrantOnly(admin, call.Needs);
-        Assert.False(IsDenied(request, Send(alice, request)), "It needs more than its row says.");
+        Assert.False(IsDenied(request, OwnRequests.Send(alice, request)), "It needs more than its row says.");
         Assert.Equal(WithoutEffect.Contains(call.AuditedAs) ? null : call.AuditedAs, ActionsOfAlice(admin)[earlier..].SingleOrDefault());
     }
 
@@ -72,69 +69,6 @@ public sealed class OwnCallsTests
 
         SteppedClient Connect() => hasTls ? node.Connect(SteppedTls.Encrypt(node.OpenSocket())) : node.Connect();
     }
-
-    private IMessage RequestOf(string name) => name switch
-    {
-        "exchange audit entries" => new DescribeClusterRequest { AuditPage = AuditCodec.Encode(new AuditPage()) },
-        "read the audit log" => new DescribeClusterRequest { AuditQuery = AuditReads.Everything },
-        "probe a node" => new DescribeClusterRequest { Vitals = [0] },
-        "export the metadata" => new DescribeClusterRequest { IncludeMetadata = true },
-        "list health findings" => new DescribeClusterRequest { IncludeFindings = true },
-        "end transactions in deleted topics" => new DeleteTopicsRequest { KeptMarkers = [], TimeoutMs = TimeoutMs },
-        "list deleted topics" => new DeleteTopicsRequest { ListsKept = true, TimeoutMs = TimeoutMs },
-        "restore a deleted topic" => SteppedRestores.RestoreOf(_deleted, "deleted"),
-        "hold a topic that a restore replaces" => SteppedRestores.HoldOf(_topic, HoldScope.All),
-        "purge a deleted topic" => new DeleteTopicsRequest { PurgeId = _deleted, TimeoutMs = TimeoutMs },
-        "accept a loss" => new AlterReplicaLogDirsRequest { Repair = new() { Action = (sbyte)RepairAction.AcceptLoss, Topic = "t" } },
-        "start or cancel a scrub" => new AlterReplicaLogDirsRequest { Repair = new() { Action = (sbyte)RepairAction.CancelScrub } },
-        "give up dead letters" => new DeleteShareGroupOffsetsRequest { GroupId = "g", GiveUp = new() { Topic = "t" } },
-        "stay with the leader" => new FetchRequest { RefusesRedirect = true, Topics = [new() { TopicId = _topic, Partitions = [new()] }] },
-        "replicate through the store" or "tell a follower what compaction has removed" =>
-            new FetchRequest { ReplicaId = 2, ReadsStore = true, Topics = [new() { TopicId = _topic, Partitions = [new()] }] },
-        "mark a commit as a reset" =>
-            new OffsetCommitRequest { GroupId = "g", IsReset = true, Topics = [new() { Name = "t", Partitions = [new()] }] },
-        "list rebalances" => new DescribeGroupsRequest { Groups = ["g"], IncludeRebalances = true },
-        "keep a deleted topic" => new DeleteTopicsRequest { Topics = [new() { Name = "t" }], TimeoutMs = TimeoutMs },
-        "name the topic of a marker by id" => new WriteTxnMarkersRequest
-        {
-            Markers = [new() { TransactionResult = true, Topics = [new() { Name = "t", TopicId = _topic, PartitionIndexes = [0] }] }],
-        },
-        "show traffic" => new DescribeLogDirsRequest { IncludeTraffic = true },
-        "show tiered sizes" => new DescribeLogDirsRequest { IncludeTiered = true },
-        "show a broker's state" => new DescribeLogDirsRequest { IncludeStorage = true },
-        "forward a user's groups" => new EnvelopeRequest(),
-        "show who uses a topic" => new DescribeProducersRequest { ActivityOfTopic = "t" },
-        "find the end of a held topic" => SteppedRestores.HeldEndOf("t", token: 1),
-        "report log ends for an election" => new BrokerHeartbeatRequest { LogEnds = [] },
-        "report load for balancing" => new BrokerHeartbeatRequest { ReplicaSizes = [] },
-        "announce probes" => new BrokerHeartbeatRequest { HasVitals = true },
-        "report the logs of deleted topics" => new BrokerHeartbeatRequest { KeptReplicas = [] },
-        "remind a leader of dead letters" => new ReadShareGroupStateSummaryRequest
-        {
-            GroupId = "g",
-            Topics = [new() { TopicId = _topic, Partitions = [new()] }],
-            Reminders = [new() { GroupId = "g", TopicId = _topic }],
-        },
-        _ => throw new ArgumentException($"Add a request for '{name}'.", nameof(name)),
-    };
-
-    private static IMessage Send(SteppedClient client, IMessage request) => request switch
-    {
-        DescribeClusterRequest => client.Call<DescribeClusterResponse>(ApiKey.DescribeCluster, 2, request),
-        DeleteTopicsRequest => client.Call<DeleteTopicsResponse>(ApiKey.DeleteTopics, 6, request),
-        AlterReplicaLogDirsRequest => client.Call<AlterReplicaLogDirsResponse>(ApiKey.AlterReplicaLogDirs, 2, request),
-        DeleteShareGroupOffsetsRequest => client.Call<DeleteShareGroupOffsetsResponse>(ApiKey.DeleteShareGroupOffsets, 0, request),
-        FetchRequest => client.Call<FetchResponse>(ApiKey.Fetch, 13, request),
-        OffsetCommitRequest => client.Call<OffsetCommitResponse>(ApiKey.OffsetCommit, 8, request),
-        DescribeGroupsRequest => client.Call<DescribeGroupsResponse>(ApiKey.DescribeGroups, 5, request),
-        WriteTxnMarkersRequest => client.Call<WriteTxnMarkersResponse>(ApiKey.WriteTxnMarkers, 1, request),
-        DescribeLogDirsRequest => client.Call<DescribeLogDirsResponse>(ApiKey.DescribeLogDirs, 4, request),
-        EnvelopeRequest => client.Call<EnvelopeResponse>(ApiKey.Envelope, 0, request),
-        DescribeProducersRequest => client.Call<DescribeProducersResponse>(ApiKey.DescribeProducers, 0, request),
-        BrokerHeartbeatRequest => client.Call<BrokerHeartbeatResponse>(ApiKey.BrokerHeartbeat, 1, request),
-        ReadShareGroupStateSummaryRequest => client.Call<ReadShareGroupStateSummaryResponse>(ApiKey.ReadShareGroupStateSummary, 0, request),
-        _ => throw new ArgumentException($"Add the API of {request.GetType().Name}.", nameof(request)),
-    };
 
     /// <summary>Lists leave out what the caller may not see, and a deleted topic is unknown to those who may not describe it.</summary>
     private static bool IsDenied(IMessage request, IMessage response) => (request, response) switch
