@@ -38,7 +38,7 @@ public sealed class AvroCampaign(ITestOutputHelper output)
     }
 
     private static string Variable(string name) =>
-        Environment.GetEnvironmentVariable(name) ?? throw new InvalidOperationException($"{name} is not set; see ./campaign help.");
+        Environment.GetEnvironmentVariable(name) ?? throw new InvalidOperationException($"{name} is not set; see ./campaign avro --help.");
 
     private static int Number(string name) => int.Parse(Variable(name), CultureInfo.InvariantCulture);
 
