@@ -41,6 +41,8 @@ internal sealed record Area(string Name, string Project, string Files, params Te
         new("tiering", "Sluice.Storage", TieringFiles, Storage("Sluice.Tests.Storage.Remote")),
         new("raft", "Sluice.Replication", "Raft/", Pure("Sluice.Tests.Replication")),
         new("isr", "Sluice.Replication", "Isr/", Pure("Sluice.Tests.Replication")),
+        new("following", "Sluice.Replication", "Following/", Pure("Sluice.Tests.Replication.Following")),
+        new("relay", "Sluice.Replication", "Relay/", Pure("Sluice.Tests.Replication.Relay")),
         new("elections", "Sluice.Metadata", ElectionFiles, Pure("Sluice.Tests.Metadata")),
         new(
             "keeping", "Sluice.Metadata", KeepingFiles,
