@@ -10,6 +10,9 @@ namespace Sluice.Mutation;
 /// <param name="Replacement">The new text.</param>
 internal sealed record Mutant(SyntaxNode Host, TextSpan Piece, string Replacement)
 {
+    /// <summary>The switch is behind this extern alias, because our namespace would hide a type of the server.</summary>
+    public const string Alias = "mutation";
+
     private const int ContextChars = 45;
 
     public string Path => Host.SyntaxTree.FilePath;
@@ -21,7 +24,7 @@ internal sealed record Mutant(SyntaxNode Host, TextSpan Piece, string Replacemen
     /// <summary>Returns the texts to insert before and after the host. They only wrap it, so mutants can lie within each other.</summary>
     public (string Before, string After) Wrap(int id)
     {
-        string isOn = $"global::{typeof(MutantSwitch).FullName}.{nameof(MutantSwitch.IsOn)}({id})";
+        string isOn = $"{Alias}::{typeof(MutantSwitch).FullName}.{nameof(MutantSwitch.IsOn)}({id})";
         string mutated = Text(Host.SpanStart, Piece.Start) + Replacement + Text(Piece.End, Host.Span.End);
         return Host is StatementSyntax ? ($"{{ if ({isOn}) {{ {mutated} }} else ", " }") : ($"({isOn} ? ({mutated}) : (", "))");
     }

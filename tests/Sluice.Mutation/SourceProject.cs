@@ -40,14 +40,14 @@ internal sealed class SourceProject
             .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
                 .Where(path => path.StartsWith(frameworks, StringComparison.Ordinal)),
             .. FindReferences(_builtAssembly, []),
-            typeof(MutantSwitch).Assembly.Location,
         ];
         bool isProgram = project.Descendants("OutputType").Any(static type => type.Value == "Exe");
         OutputKind kind = isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary;
         var written = CSharpCompilation.Create(
             _name,
             sources.Select(static path => CSharpSyntaxTree.ParseText(File.ReadAllText(Repository.PathOf(path)), path: path)),
-            references.DistinctBy(Path.GetFileName).Select(static path => MetadataReference.CreateFromFile(path)),
+            references.DistinctBy(Path.GetFileName).Select(static path => MetadataReference.CreateFromFile(path))
+                .Append(MetadataReference.CreateFromFile(typeof(MutantSwitch).Assembly.Location).WithAliases([Mutant.Alias])),
             new CSharpCompilationOptions(kind, allowUnsafe: true, optimizationLevel: OptimizationLevel.Release));
         CSharpGeneratorDriver
             .Create(new RegexGenerator(), new JsonSourceGenerator(), new LoggerMessageGenerator(), new LibraryImportGenerator())
@@ -130,6 +130,6 @@ internal sealed class SourceProject
         var text = new StringBuilder(file.ToString());
         foreach (int position in before.Keys.Union(after.Keys).OrderDescending())
             text.Insert(position, after.GetValueOrDefault(position) + before.GetValueOrDefault(position));
-        return CSharpSyntaxTree.ParseText(text.ToString(), path: file.FilePath);
+        return CSharpSyntaxTree.ParseText($"extern alias {Mutant.Alias}; {text}", path: file.FilePath);
     }
 }

@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Diagnostics.Metrics;
 using System.Text;
 using Microsoft.Data.Sqlite;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 using Sluice.Outbox;
 using Xunit;
 
@@ -17,6 +17,7 @@ public sealed class RuleTests : IDisposable
     private readonly Meter _meter = new("test");
     private readonly OutboxOptions _options = new();
     private readonly List<ProducerRecord<byte[], byte[]>> _sent = [];
+    private readonly List<string?> _logged = [];
     private Func<string, ErrorCode?> _refuse = _ => null;
     private int _allowed = int.MaxValue;
 
@@ -27,6 +28,12 @@ public sealed class RuleTests : IDisposable
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private ILogger Log => Stub.Of<ILogger>((_, arguments) =>
+    {
+        _logged.AddRange(arguments.OfType<EventId>().Select(id => id.Name));
+        return true;
+    });
 
     private string Sent => string.Join(' ', _sent.Select(NameOf));
 
@@ -53,6 +60,7 @@ public sealed class RuleTests : IDisposable
         _refuse = _ => null;
         Assert.Equal((true, "ta1"), (await PublishAsync(isForRetries: true), Sent));
         Assert.Equal((true, "", false), (await PublishAsync(), Left, await PublishAsync()));
+        Assert.Equal(["SendFailed"], _logged);
     }
 
     [Theory]
@@ -131,13 +139,14 @@ public sealed class RuleTests : IDisposable
     public async Task One_instance_has_the_lease_until_it_expires_or_is_released()
     {
         _options.LeaseDuration = TimeSpan.FromHours(1);
-        RelayLease one = new(_options, NullLogger.Instance), two = new(_options, NullLogger.Instance);
+        RelayLease one = new(_options, Log), two = new(_options, Log);
         Assert.Equal((true, false, false), (await one.RenewAsync(Token), await one.RenewAsync(Token), await two.RenewAsync(Token)));
         Assert.Equal((true, false), (one.IsHeld, two.IsHeld));
 
         Query("update sluice_relay set expires_ms = 0");
         Assert.Equal((true, false, false), (await two.RenewAsync(Token), await one.RenewAsync(Token), one.IsHeld));
 
+        Assert.Equal(["BecameRelay", "BecameRelay", "LostLease"], _logged);
         await two.ReleaseAsync(Token);
         Assert.Equal((false, true), (two.IsHeld, await one.RenewAsync(Token)));
         await one.ReleaseAsync(Token);
@@ -230,6 +239,6 @@ public sealed class RuleTests : IDisposable
             return default(ValueTask<DeliveryResult>);
         });
         var metrics = new OutboxMetrics(_options, Stub.Of<IMeterFactory>((_, _) => _meter));
-        return new Relay(_options, producer, () => _sent.Count < _allowed, metrics, NullLogger.Instance, isForRetries);
+        return new Relay(_options, producer, () => _sent.Count < _allowed, metrics, Log, isForRetries);
     }
 }

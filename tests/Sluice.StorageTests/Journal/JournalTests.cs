@@ -16,7 +16,7 @@ using Xunit;
 namespace Sluice.Tests.Storage.Journal;
 
 /// <summary>Each test begins with a log whose record a is flushed in its segment, and b and c only in the journal.</summary>
-public sealed class JournalTests : IDisposable
+public sealed partial class JournalTests : IDisposable
 {
     private const long Now = LogFixture.Now;
     private static readonly int BatchBytes = new Batch().Bytes().Length;
@@ -319,7 +319,9 @@ public sealed class JournalTests : IDisposable
         _journal.Commit([.. tails]);
 
         using var started = new LogFixture(disk: CutPower());
+        Assert.Equal(Log.SizeBytes - BatchBytes + (14 * JournalEntry.HeaderSize), _fixture.ReadFile(JournalPath).Length);
         new JournalReplay(started.Directory).Run();
+
         Assert.True(_fixture.File(0, SegmentFiles.Log).SequenceEqual(started.File(0, SegmentFiles.Log)));
     }
 
@@ -359,7 +361,9 @@ public sealed class JournalTests : IDisposable
             journal.Commit([tail]);
             tail.Complete(real.Log.State);
         }
-        journal.Seal();
+        long admitted = journal.Seal().AdmittedBytes;
+        Assert.Equal(real.ReadFile(JournalFile.List(disk, real.Root).Single()).Length, admitted);
+        if (OperatingSystem.IsLinux() && !isPortable) Assert.Equal(9 * IUncachedFile.BlockBytes, admitted);
         real.Log.Dispose();
         byte[] whole = real.File(0, SegmentFiles.Log);
         real.WriteFile(SegmentFiles.Path(real.Path, 0, SegmentFiles.Log), whole[..BatchBytes]);

@@ -199,7 +199,10 @@ public sealed class ChangelogTests
         buffer.Truncate(4);
         Assert.Equal((4, 163), (buffer.Count, buffer.Bytes));
         buffer.Clear();
-        Assert.Equal(0, buffer.Bytes);
+        var other = new OutputBuffer();
+        foreach (OutputRecord record in all) other.Add(record);
+        buffer.Add(all[3]);
+        Assert.Equal((Show(all[0]), 42), (Show(other[0]), buffer.Bytes));
 
         static string Show(OutputRecord one) => Convert.ToHexString([.. one.Key?.ToArray() ?? [9], 0, .. one.Value?.ToArray() ?? [9]]);
     }

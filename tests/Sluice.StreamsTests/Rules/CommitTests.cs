@@ -1,6 +1,8 @@
+using Sluice.Hosting;
 using Sluice.Streams;
 using Sluice.Streams.Runtime;
 using Sluice.Streams.State;
+using Sluice.Streams.Watermarks;
 using Xunit;
 using Bytes = System.ReadOnlyMemory<byte>?;
 
@@ -112,12 +114,47 @@ public sealed class CommitTests
         Assert.All(_records, record => Assert.Contains(record.Headers!, header => header.Key == "h"));
     }
 
+    [Fact]
+    public async Task A_blocked_task_commits_what_is_before_its_record_and_tells_its_readers_to_wait()
+    {
+        bool fails = true;
+        _task = new(streams => streams.From<string, string>("in").Where(value => fails && value == "b" ? throw new TimeoutException() : true)
+            .Repartition("r").GroupByKey().Window(TimeWindows.Tumbling(TimeSpan.FromMinutes(1))).Count("counts"));
+        (_task.Context.Options.Retry.InPlaceAttempts, _task.Context.Options.Retry.WhenExhausted) = (1, ExhaustedAction.BlockPartition);
+        TaskRun run = await _task.StartAsync();
+        _task.Add(run, "ab");
+        while (!run.Failures.IsBlocked) await run.WorkAsync(Token);
+
+        await Writer.CommitAsync([run], Token);
+        run.OnCommitted();
+
+        Assert.Equal((1, WriterReport.Busy), (_offset.Offset.Value, WriterReport.Read(_offset.Metadata, "").Settled));
+        Assert.Equal((false, true, true), (run.NeedsCommit, run.HasRecords, run.HasWaitingRecords));
+        (fails, _task.Ticks) = (false, TimeSpan.TicksPerHour);
+        while (await run.WorkAsync(Token) || !run.IsAtEnd) Assert.Equal(run.HasRecords, run.Failures.IsBlocked);
+        await Writer.CommitAsync([run], Token);
+        Assert.Equal((2, -1), (_offset.Offset.Value, WriterReport.Read(_offset.Metadata, "").Settled));
+    }
+
+    [Fact]
+    public async Task A_value_that_would_not_fit_into_the_changelog_fails_only_its_record()
+    {
+        _task = new(streams => streams.From<string, string>("in").GroupByKey().Count("counts"));
+        (_task.Context.Options.Producer.MaxRequestSize, _task.Context.Options.Retry.InPlaceAttempts) = (101, 1);
+        _task.Context.Options.Retry.WhenExhausted = ExhaustedAction.Skip;
+
+        await CommitAsync(await _task.StartAsync(), "a");
+
+        Assert.Equal((1, 0), (_offset.Offset.Value, _records.Count));
+    }
+
     private async Task CommitAsync(TaskRun run, string keys)
     {
         _task.Add(run, keys);
         Assert.Equal((keys != "", keys != "", false), (run.HasRecords, run.HasWaitingRecords, run.IsAtEnd));
-        Assert.Equal(keys != "", await run.WorkAsync(Token));
-        while (!run.IsAtEnd) await run.WorkAsync(Token);
+        bool hasWorked = false;
+        while (!run.IsAtEnd) hasWorked |= await run.WorkAsync(Token);
+        Assert.Equal(keys != "", hasWorked);
         run.Owner.State.WriteChanges(run.Output);
         await Writer.CommitAsync([run], Token);
     }

@@ -12,13 +12,13 @@ internal sealed class PlayedTask : TimeProvider, ILogger
 {
     public const string Changelog = "app-counts-changelog";
 
-    public PlayedTask(Action<StreamsBuilder>? define = null)
+    public PlayedTask(Action<StreamsBuilder>? define = null, bool readsRepartition = false, int concurrency = 1)
     {
         ServiceProvider services = new ServiceCollection().BuildServiceProvider();
         var builder = new StreamsBuilder("app", SerdeRegistry.Default, services);
         (define ?? (streams => streams.From<string, string>("in").GroupByKey().Count("counts").To("out")))(builder);
         var topology = builder.Build();
-        Context = new StreamsContext(topology, new(), null!, null!, services, this, this)
+        Context = new StreamsContext(topology, new() { Concurrency = concurrency }, null!, null!, services, this, this)
         {
             PartitionCounts = topology.Subtopologies.SelectMany(part => part.Sources).ToDictionary(source => source.Name, _ => 1),
             Admin = Stub.Of<IAdminClient>((_, arguments) => Stub.List(
@@ -26,8 +26,8 @@ internal sealed class PlayedTask : TimeProvider, ILogger
                 let offset = OffsetSpec.Earliest.Equals(arguments[1]) ? InputStart : FindEnd(id.Topic)
                 select new AdminResult<TopicPartition, PartitionOffset>(id, new(offset, null, 0)))),
         };
-        var last = topology.Subtopologies.MaxBy(part => part.Sources.Any(source => source.IsRepartition))!;
-        Owner = new StreamTask(Context, Consumer, new StateFolder("app", this, this), last, 0);
+        var chosen = topology.Subtopologies.Single(part => part.Sources.Any(source => source.IsRepartition) == readsRepartition);
+        Owner = new StreamTask(Context, Consumer, new StateFolder("app", this, this), chosen, 0);
         Input = Context.FindInputs(Owner.Part, 0)[0];
     }
 
@@ -42,6 +42,10 @@ internal sealed class PlayedTask : TimeProvider, ILogger
     public long InputStart { get; set; }
 
     public Func<string, long> FindEnd { get; set; } = _ => 20;
+
+    public long Ticks { get; set; }
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public int Timers { get; private set; }
 
@@ -61,6 +65,8 @@ internal sealed class PlayedTask : TimeProvider, ILogger
         foreach (byte[] key in keys.Select(key => new[] { (byte)key }))
             run.Feeds[0].Add([new() { Offset = Consumer.Position++, Key = key, Value = key, Headers = new() { { "h", key } } }]);
     }
+
+    public override long GetTimestamp() => Ticks;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

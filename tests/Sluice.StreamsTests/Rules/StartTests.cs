@@ -21,7 +21,7 @@ public sealed class StartTests
     [InlineData(9, null, true, null, 0)]
     public async Task No_record_is_skipped_silently(int? committed, AutoOffsetReset? reset, bool isInternal, int? offset, int deleted)
     {
-        var task = new PlayedTask(isInternal ? streams => streams.From<string, string>("in").Repartition("r").To("out") : null);
+        var task = new PlayedTask(streams => streams.From<string, string>("in").Repartition("r").To("out"), isInternal);
         (task.InputStart, task.Context.Options.Consumer.AutoOffsetReset) = (10, reset);
         if (committed is { } known) task.Consumer.Committed[task.Input] = new(task.Input.Topic, 0, known);
         if (offset is null)
@@ -33,6 +33,7 @@ public sealed class StartTests
         TaskRun run = await task.StartAsync();
 
         Assert.Equal((offset.Value, deleted), (task.Consumer.Position, run.Output.Tally.Counts[Counter.OutOfRange]));
+        Assert.Null(run.Overlap);
         Assert.Equal(committed != offset, run.NeedsCommit);
         Assert.Matches(deleted > 0 ? "7 to 9 " : "^$", string.Concat(task.Said));
     }
@@ -66,5 +67,24 @@ public sealed class StartTests
 
         Assert.Single(task.Said);
         Assert.Equal(-1, TaskStart.FindChangelogEnd([], PlayedTask.Changelog));
+    }
+
+    [Fact]
+    public async Task No_offset_passes_a_call_that_is_still_running()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        var slow = new TaskCompletionSource<string>();
+        var task = new PlayedTask(streams =>
+            streams.From<string, string>("in").SelectAsync(value => value == "b" ? slow.Task : Task.FromResult(value)).To("out"),
+            concurrency: 4);
+        TaskRun run = await task.StartAsync();
+        Assert.NotNull(run.Overlap);
+        task.Add(run, "abc");
+        while (run.HasWaitingRecords || run.Output.Records.Count == 0) await run.WorkAsync(token);
+
+        Assert.Equal((1, 1, false), (run.GetOffsets()[0].Offset.Value, run.Output.Records.Count, run.IsAtEnd));
+        slow.SetResult("b");
+        while (!run.IsAtEnd) await run.WorkAsync(token);
+        Assert.Equal(3, run.GetOffsets()[0].Offset.Value);
     }
 }

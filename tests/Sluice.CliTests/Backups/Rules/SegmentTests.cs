@@ -20,6 +20,7 @@ public sealed class SegmentTests : IDisposable
     [InlineData("1:12!3 2:2", "1:1", 2)]
     [InlineData("1:12/ 2:2", "1:1", 2)]
     [InlineData("1:1223", "1:12", 3)]
+    [InlineData("1:0", "", null)] // It begins before its segment.
     [InlineData("0: 1:1", "", null)]
     public void Batches_stay_up_to_the_first_that_is_damaged_or_out_of_place(string segments, string left, int? end)
     {
@@ -30,7 +31,7 @@ public sealed class SegmentTests : IDisposable
             {
                 if (one == '!') bytes[^2]++;
                 else if (one == '/') bytes = bytes[..^1];
-                else bytes = [.. bytes, .. TextLog.Batch(one == '4' ? "." : "a", new() { BaseOffset = one - '0' })];
+                else bytes = [.. bytes, .. TextLog.Batch(RecordsAt(one), new() { BaseOffset = one - '0' })];
             }
             File.WriteAllBytes(SegmentFiles.Path(_directory.Path, segment[0] - '0', SegmentFiles.Log), bytes);
         }
@@ -73,6 +74,8 @@ public sealed class SegmentTests : IDisposable
     }
 
     public void Dispose() => _directory.Dispose();
+
+    private static string RecordsAt(char offset) => offset switch { '0' => "ab", '4' => ".", _ => "a" };
 
     private string Describe(string separator) => string.Join(' ',
         from segment in RestoredSegments.List(_directory.Path)

@@ -19,6 +19,7 @@ public sealed class BatchTests
         FetchedBatches read = Fetch(log, from);
 
         Assert.Equal(expected, string.Join(' ', read.Batches.Select(one => Show(one.Bytes.ToArray()))));
+        Assert.All(read.Batches, one => Assert.Equal(-1, one.Header.BaseSequence));
         Assert.Equal((firstBatch, 4), (read.First!.Value.BaseOffset, read.End));
     }
 
@@ -124,6 +125,30 @@ public sealed class BatchTests
 
         Assert.Equal(Enumerable.Repeat(1, 18), all.Select(one => all.Count(one.Matches)));
         Assert.Equal(2, all.Count((all[0] with { CreatedMs = null }).Matches));
+    }
+
+    [Theory]
+    [InlineData(5, 5, 1, 2, true)]
+    [InlineData(6, 6, 9, 3, true)]
+    [InlineData(5, 5, 1, 3, false)]
+    [InlineData(5, 5, 9, 2, false)]
+    [InlineData(5, 6, 1, 2, false)]
+    public void Compaction_may_thin_or_remove_the_last_copied_batch_but_not_move_it(long first, long last, int epoch, int shape, bool fits)
+    {
+        BatchFingerprint mark = new(5, 1, 3, Crc: 7), found = new(last, epoch, shape, Crc: 8);
+
+        Assert.Equal((fits, false), (mark.Allows(found, first, isCompacted: true), mark.Allows(found, first, isCompacted: false)));
+    }
+
+    /// <summary>Notes of earlier releases have these numbers.</summary>
+    [Theory]
+    [InlineData("ab", -1, 0x2_0000_0000, true)]
+    [InlineData("a.", 4, 0x1_0001_0000, false)]
+    public void A_fingerprint_has_the_count_the_flags_and_an_original_checksum(string text, long producer, long shape, bool hasCrc)
+    {
+        byte[] batch = Batch(text, new() { ProducerId = producer });
+
+        Assert.Equal(new(1, -1, shape, hasCrc ? HeaderOf(batch).Crc : 0), new FetchedBatches(new() { Records = batch }, 0).Last!.Value);
     }
 
     private static string Describe(List<PartitionWrite> writes, int limit) => string.Join(' ', writes.Select(write =>

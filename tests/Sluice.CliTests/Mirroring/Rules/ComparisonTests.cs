@@ -33,6 +33,7 @@ public sealed class ComparisonTests
     [Theory]
     [InlineData("abc", "", "0:0 =2:2")]
     [InlineData("ab^c", "", "0:0 =2:2")]
+    [InlineData("abc", "upgraded", "0:0 =2:2")]
     [InlineData("abc", "new-source", Stops, "deleted and created")]
     [InlineData("a", "", Stops, "truncated.*offset 2")]
     [InlineData("axc", "", Stops, "truncated.*offset 1")]
@@ -127,6 +128,7 @@ public sealed class ComparisonTests
         var mirror = new PlayedMirror(source, target, has("append"));
         mirror.Log.Topic.IsCompacted = has("compact");
         if (has("no-ids")) mirror.Source.TopicId = mirror.Target.TopicId = default;
+        mirror.Log.SavedState = new(PlayedMirror.Parse("0:0"), null, null);
         if (has("hole")) mirror.Source.Log.Batches.RemoveAt(1);
         await mirror.RefreshAsync();
         if (note is not null) await NoteAsync(mirror, PlayedMirror.Parse(note), has);
@@ -147,7 +149,7 @@ public sealed class ComparisonTests
         if (mirror.Log.State is not { } state) return;
         Assert.Equal((has("gaps"), mirror.Source.Log.Epoch), (state.KeepsGaps, mirror.Log.LeaderEpoch));
         if (state.Map.Last.Source > mirror.Log.SourceStart) Assert.True(state.Mark?.LastOffset >= state.Map.Last.Source - 1);
-        if (note is null) Assert.False(mirror.Log.Topic.IsConfigured);
+        if (note is null) Assert.True(mirror.Log is { SavedState: null, Topic.IsConfigured: false });
     }
 
     private static string Describe(CopyState state) => PlayedMirror.Show(state.Map) + string.Concat(
@@ -157,7 +159,7 @@ public sealed class ComparisonTests
 
     private static async Task NoteAsync(PlayedMirror mirror, OffsetMap map, Func<string, bool> has)
     {
-        string? id = mirror.Source.FindId("t");
+        string? id = has("upgraded") ? null : mirror.Source.FindId("t");
         var state = new CopyState(map, has("new-source") ? "old" : id, has("new-target") ? "old" : id)
         {
             Turn = has("back") ? 3 : 0,

@@ -26,6 +26,7 @@ public sealed class CopyTests
         Assert.Equal((copied, map, true, 0), ($"{mirror.Target.Log}", mirror.Map, mirror.Log.IsCaughtUp, mirror.Log.Lag));
         Assert.Equal([keepsGaps ? CopiedBatches.Acks : (short)-1], mirror.Target.Acks.Distinct());
         Assert.Equal(copied.Count(char.IsLetterOrDigit) - target.Length, mirror.Log.CopiedRecords);
+        Assert.Null(mirror.Context.Report.RetryReason);
         Assert.Distinct(mirror.Source.Fetches.Select(fetch => fetch.FetchOffset));
         Assert.All(mirror.Target.Log.Batches.Skip(target.Length).Select(TextLog.HeaderOf), header => Assert.Equal(
             keepsGaps ? (-1, -1) : new SharedProducer("source").Identify(header.BaseOffset, 0), (header.ProducerId, header.BaseSequence)));
@@ -135,13 +136,14 @@ public sealed class CopyTests
     [InlineData("ab", true, 9, "0:0 2:0", null)]
     [InlineData("ab", true, 1, "0:0", null)]
     [InlineData("ab", false, 9, "0:0", "delivers no records")]
+    [InlineData("", true, 9, "0:0", null)]
     [InlineData("|ab", false, 9, "0:0", "open transaction")]
     public async Task Offsets_without_batches_are_passed_only_if_compaction_has_removed_them(
         string source, bool isCompacted, int emptyFetches, string map, string? retry)
     {
         using var stop = new CancellationTokenSource();
         await stop.CancelAsync();
-        var mirror = new PlayedMirror(source);
+        var mirror = new PlayedMirror(source, endsWhenCaughtUp: false);
         mirror.Log.Topic.IsCompacted = isCompacted;
         mirror.Source.OnFetched = fetched => fetched.Records = emptyFetches-- > 0 ? [] : fetched.Records;
 
@@ -192,5 +194,20 @@ public sealed class CopyTests
         (log.State, log.TargetStart, log.IsStartRefused) = (new(PlayedMirror.Parse("0:0"), null, null) { Start = 2 }, start, isRefused);
 
         Assert.Equal(isNeeded, log.NeedsStart);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(12, 12)]
+    [InlineData(99, 16)]
+    public async Task A_fetch_is_as_large_as_its_partition_and_the_memory_allow(int wantedMiB, int askedMiB)
+    {
+        var mirror = new PlayedMirror("abcd");
+        (mirror.Log.FetchBytes, mirror.Log.InitialSourceEnd) = (wantedMiB << 20, 2);
+
+        await mirror.CopyAsync();
+
+        Assert.Equal(askedMiB << 20, Assert.Single(mirror.Source.Fetches).PartitionMaxBytes);
+        Assert.Equal(MirrorSide.PartitionBytes, mirror.Log.FetchBytes); // So few bytes prove no speed.
     }
 }

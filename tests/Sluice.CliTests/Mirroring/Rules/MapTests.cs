@@ -21,6 +21,7 @@ public sealed class MapTests
     [Theory]
     [InlineData(0, 0, 10)]
     [InlineData(3, 3, 11)]
+    [InlineData(5, 5, 13)]
     [InlineData(7, 5, 13)]
     [InlineData(9, 9, 14)]
     [InlineData(20, 20, 14)]

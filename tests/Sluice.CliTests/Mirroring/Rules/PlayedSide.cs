@@ -49,7 +49,7 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
         switch (request)
         {
             case FetchRequest { Topics: [{ Partitions: [var asked] } topic] } fetch:
-                Assert.Equal(1, fetch.IsolationLevel);
+                Assert.True(fetch.IsolationLevel == 1 && asked.PartitionMaxBytes > 0);
                 Fetches.Add(asked);
                 FetchResponsePartition fetched = LogOf(topic.Topic).Fetch(asked.FetchOffset, BatchesPerFetch);
                 OnFetched?.Invoke(fetched);

@@ -57,6 +57,7 @@ internal sealed class TextLog
 
     public void Append(byte[] batch)
     {
+        ArgumentOutOfRangeException.ThrowIfNegative(HeaderOf(batch).LastOffsetDelta);
         RecordBatchEdit.SetOffsetAndEpoch(batch, End, Epoch);
         Batches.Add(batch);
     }
