@@ -26,6 +26,8 @@ internal sealed class PlayedTask : TimeProvider, ILogger
                 let offset = OffsetSpec.Earliest.Equals(arguments[1]) ? InputStart : FindEnd(id.Topic)
                 select new AdminResult<TopicPartition, PartitionOffset>(id, new(offset, null, 0)))),
         };
+        Context.Assignor.Orders = new([], [], [], []) { AllKnowWatermarks = true };
+        Context.Watermarks.Advance([], 0, isAwaited: false, default);
         var chosen = topology.Subtopologies.Single(part => part.Sources.Any(source => source.IsRepartition) == readsRepartition);
         Owner = new StreamTask(Context, Consumer, new StateFolder("app", this, this), chosen, 0);
         Input = Context.FindInputs(Owner.Part, 0)[0];

@@ -3,6 +3,7 @@ using Sluice.Metadata.Images;
 using Sluice.Metadata.Keeping;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Keeping;
@@ -255,23 +256,87 @@ public sealed class TopicRestoreTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)] // Then the file is written before the folder is renamed.
-    public void A_log_that_finds_no_room_for_its_seal_is_deleted_and_the_directory_goes_on(long logStart)
+    [InlineData(0, DiskFailure.Full)]
+    [InlineData(0, DiskFailure.NotFound)]
+    [InlineData(1, DiskFailure.NotFound)] // Then the file is written before the folder is renamed.
+    public void A_log_that_cannot_be_sealed_is_deleted_and_the_directory_goes_on(long logStart, DiskFailure failure)
     {
         Start();
         _client.DeleteRecords("t", 0, logStart);
-        _node.Disk.Faults = new FullDisk(DiskOperationKind.Write, KeptLogFile.Name);
+        _node.Disk.Faults = new SealFault(failure);
 
         _client.DeleteTopic("t");
         _node.RunFor(200);
         _node.Disk.Faults = null;
 
         Assert.Equal(PartitionRestore.Incomplete, Restore(_id, "t"));
+        Assert.Contains(_node.Log.Lines, line => line.Contains("could not be kept", StringComparison.Ordinal));
         _node.RunFor(70_000);
         Assert.Empty(DeletedFolders);
         Create("x");
         Assert.Equal("x", Read("t"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_sealed_log_outlasts_a_power_cut_whether_the_deletion_or_a_start_has_sealed_it(bool isKilled)
+    {
+        Start();
+        if (isKilled)
+        {
+            DeleteAndKill();
+            _node.Disk.SyncDirectory("/data");
+            Restart();
+        }
+        else
+        {
+            _client.DeleteTopic("t");
+        }
+        _node.RunFor(200);
+
+        _node.Crash(CrashPolicies.LoseUnsynced);
+        Assert.Single(DeletedFolders);
+        Restart();
+
+        Assert.Equal((ErrorCode.None, "abc"), (Restore(_id, "t"), Read("t")));
+    }
+
+    [Fact]
+    public void A_start_replaces_an_older_kept_log_of_the_same_replica()
+    {
+        Start();
+        DeleteAndKill();
+        string older = $"/data/{PartitionDirectoryName.For(new("t", 0), PartitionDirectoryKind.Deleted, _id)}";
+        _node.Disk.CreateDirectory(older);
+        new KeptLogFile { IsSealed = true }.Write(_node.Disk, older);
+
+        Restart();
+
+        Assert.Equal((ErrorCode.None, "abc"), (Restore(_id, "t"), Read("t")));
+    }
+
+    [Fact]
+    public void A_start_without_room_for_a_seal_deletes_the_log()
+    {
+        Start();
+        DeleteAndKill();
+        _node.Disk.Faults = new SealFault(DiskFailure.Full);
+
+        Restart();
+
+        Assert.Equal(PartitionRestore.Incomplete, Restore(_id, "t"));
+        _node.RunFor(70_000);
+        Assert.Equal((false, 0), (_node.Disk.DirectoryExists("/data/t-0"), DeletedFolders.Length));
+    }
+
+    /// <summary>Ends the process when the controller has deleted the topic, but the replica is still as it was.</summary>
+    private void DeleteAndKill()
+    {
+        _client.Send(ApiKey.DeleteTopics, 6, new DeleteTopicsRequest { Topics = [new() { Name = "t" }], TimeoutMs = 1000 });
+        _client.Pump();
+        _node.RunUntil(() => !_node.Node!.Metadata.Image.KeptTopics.IsEmpty);
+        _node.Kill();
     }
 
     private void Start(params (string, string)[] settings)
@@ -324,10 +389,11 @@ public sealed class TopicRestoreTests
     private string Read(string topic) =>
         string.Concat(_client.ReadAll(topic, from: _client.FindOffset(topic, 0, -2)).Select(static record => record.Value));
 
-    /// <summary>Refuses an operation on the folder of a kept log.</summary>
-    private sealed class FullDisk(DiskOperationKind kind, string path) : IDiskFaults
+    private sealed class SealFault(DiskFailure failure) : IDiskFaults
     {
         public DiskFault Before(in DiskOperation operation) =>
-            operation.Kind == kind && operation.Path.Contains(path, StringComparison.Ordinal) ? new(DiskFailure.Full) : default;
+            operation.Kind == DiskOperationKind.Write && operation.Path.Contains(KeptLogFile.Name, StringComparison.Ordinal)
+                ? new(failure)
+                : default;
     }
 }
