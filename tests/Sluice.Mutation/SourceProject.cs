@@ -1,15 +1,11 @@
 using System.Reflection;
 using System.Text;
-using System.Text.Json.SourceGeneration;
-using System.Text.RegularExpressions.Generator;
 using System.Xml.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Emit;
 using Microsoft.CodeAnalysis.Text;
-using Microsoft.Extensions.Logging.Generators;
-using Microsoft.Interop;
 using Sluice.TestKit;
 
 namespace Sluice.Mutation;
@@ -34,25 +30,14 @@ internal sealed class SourceProject
         string generated = Repository.PathOf($"src/{name}/obj/Debug/net10.0");
         IEnumerable<string> sources =
             Repository.CSharp($"src/{name}").Concat(FindLinked(name, project)).Concat(Directory.GetFiles(generated, "*.cs"));
-        string frameworks = Path.GetFullPath("../..", Path.GetDirectoryName(typeof(object).Assembly.Location)!);
-        string[] references =
-        [
-            .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-                .Where(path => path.StartsWith(frameworks, StringComparison.Ordinal)),
-            .. FindReferences(_builtAssembly, []),
-        ];
         bool isProgram = project.Descendants("OutputType").Any(static type => type.Value == "Exe");
         OutputKind kind = isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary;
         var written = CSharpCompilation.Create(
             _name,
             sources.Select(static path => CSharpSyntaxTree.ParseText(File.ReadAllText(Repository.PathOf(path)), path: path)),
-            references.DistinctBy(Path.GetFileName).Select(static path => MetadataReference.CreateFromFile(path))
-                .Append(MetadataReference.CreateFromFile(typeof(MutantSwitch).Assembly.Location).WithAliases([Mutant.Alias])),
+            BuildInputs.ListReferences(_builtAssembly),
             new CSharpCompilationOptions(kind, allowUnsafe: true, optimizationLevel: OptimizationLevel.Release));
-        CSharpGeneratorDriver
-            .Create(new RegexGenerator(), new JsonSourceGenerator(), new LoggerMessageGenerator(), new LibraryImportGenerator())
-            .RunGeneratorsAndUpdateCompilation(written, out Compilation completed, out _);
-        _original = (CSharpCompilation)completed;
+        _original = BuildInputs.AddGenerated(written);
     }
 
     public IEnumerable<SyntaxTree> Files => _original.SyntaxTrees;
@@ -89,19 +74,6 @@ internal sealed class SourceProject
     private static IEnumerable<string> FindLinked(string name, XDocument project) =>
         from item in project.Descendants("Compile").Attributes("Include")
         select Path.GetFullPath(item.Value, Repository.PathOf($"src/{name}"));
-
-    /// <summary>The tests have more assemblies, whose types could hide those that the project means.</summary>
-    private static HashSet<string> FindReferences(string assembly, HashSet<string> found)
-    {
-        using var module = ModuleMetadata.CreateFromFile(assembly);
-        var metadata = module.GetMetadataReader();
-        foreach (var reference in metadata.AssemblyReferences.Select(metadata.GetAssemblyReference))
-        {
-            string path = Path.Combine(Path.GetDirectoryName(assembly)!, $"{metadata.GetString(reference.Name)}.dll");
-            if (File.Exists(path) && found.Add(path)) FindReferences(path, found);
-        }
-        return found;
-    }
 
     private static MemberDeclarationSyntax MemberOf(Mutant mutant) => mutant.Host.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
 

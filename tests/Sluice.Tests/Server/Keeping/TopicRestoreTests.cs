@@ -3,7 +3,6 @@ using Sluice.Metadata.Images;
 using Sluice.Metadata.Keeping;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
-using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Keeping;
@@ -306,8 +305,11 @@ public sealed class TopicRestoreTests
     public void A_start_replaces_an_older_kept_log_of_the_same_replica()
     {
         Start();
+        _client.DeleteTopic("t");
+        _node.RunFor(200);
+        string older = DeletedFolders.Single();
+        Assert.Equal(ErrorCode.None, Restore(_id, "t"));
         DeleteAndKill();
-        string older = $"/data/{PartitionDirectoryName.For(new("t", 0), PartitionDirectoryKind.Deleted, _id)}";
         _node.Disk.CreateDirectory(older);
         new KeptLogFile { IsSealed = true }.Write(_node.Disk, older);
 
