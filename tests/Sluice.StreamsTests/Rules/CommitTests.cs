@@ -118,7 +118,7 @@ public sealed class CommitTests
     public async Task A_blocked_task_commits_what_is_before_its_record_and_tells_its_readers_to_wait()
     {
         bool fails = true;
-        _task = new(streams => streams.From<string, string>("in").Where(value => fails && value == "b" ? throw new TimeoutException() : true)
+        _task = new(streams => streams.From<string, string>("in").Where(one => fails && one == "b" ? throw new TimeoutException() : true)
             .Repartition("r").GroupByKey().Window(TimeWindows.Tumbling(TimeSpan.FromMinutes(1))).Count("counts"));
         (_task.Context.Options.Retry.InPlaceAttempts, _task.Context.Options.Retry.WhenExhausted) = (1, ExhaustedAction.BlockPartition);
         TaskRun run = await _task.StartAsync();

@@ -135,6 +135,10 @@ public sealed class BackupCutTests : IDisposable
         Assert.Equal(all, saved.Chunks.SelectMany(chunk => new BackupFolder(_directory.Path).Read(chunk)));
     }
 
+    [Fact]
+    public void A_commit_of_an_unknown_producer_needs_another_cut() =>
+        Assert.Matches("is new", new TransactionCut([new([], [], [])]).ChooseSamples([CommitBehindCut("a", 1, Epoch + 1, [], [])]));
+
     public void Dispose() => _directory.Dispose();
 
     private static Dictionary<TopicPartition, long> EndAt(long offset, params LogCopy[] logs) =>

@@ -43,6 +43,7 @@ public sealed class ComparisonTests
     [InlineData("a.c", "compact", "0:0 =2:2")]
     [InlineData("a.c", "compact hole", "0:0 =2:2")]
     [InlineData("^a.c", "compact hole", Stops, "truncated")]
+    [InlineData("a^.c", "compact hole", Stops, "truncated")]
     [InlineData("a|bc", "", Waits, "not available")]
     [InlineData("__c", "", "0:0 =2:2")]
     [InlineData("____e", "", "0:0 =2:2", "deleted the offsets 2 to 3 ")]

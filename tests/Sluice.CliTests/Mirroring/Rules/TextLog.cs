@@ -10,13 +10,14 @@ namespace Sluice.CliTests.Mirroring.Rules;
 /// </summary>
 internal sealed class TextLog
 {
+    private readonly List<long> _epochEnds = [];
     private readonly long? _hiddenFrom;
 
     public TextLog(string text)
     {
         foreach (char one in text)
         {
-            if (one == '^') Epoch++;
+            if (one == '^') _epochEnds.Add(End);
             else if (one == '|') _hiddenFrom = End;
             else if (one == '_') Start++;
             else Append(Build(one));
@@ -25,7 +26,7 @@ internal sealed class TextLog
 
     public List<byte[]> Batches { get; } = [];
 
-    public int Epoch { get; }
+    public int Epoch => _epochEnds.Count;
 
     public long Start { get; }
 
@@ -62,8 +63,7 @@ internal sealed class TextLog
         Batches.Add(batch);
     }
 
-    public long FindEndOf(int epoch) =>
-        Batches.Select(HeaderOf).Where(one => one.PartitionLeaderEpoch > epoch).Select(one => one.BaseOffset).FirstOrDefault(End);
+    public long FindEndOf(int epoch) => _epochEnds.Skip(epoch).FirstOrDefault(End);
 
     public FetchResponsePartition Fetch(long offset, int maxBatches)
     {
