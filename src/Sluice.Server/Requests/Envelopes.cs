@@ -10,7 +10,7 @@ namespace Sluice.Server.Requests;
 /// <summary>
 /// Writes and reads the requests of clients that brokers forward to the controller, and their responses (KIP-590). An Envelope also says
 /// who the client is. Controllers of Kafka and of older releases skip the client's groups, and so refuse what only a group allows. What a
-/// group is denied never reaches them, because the broker checks first.
+/// group is denied never reaches them, because the broker checks first. The exception is DeleteTopics: only controllers check it.
 /// </summary>
 internal static class Envelopes
 {
