@@ -69,13 +69,21 @@ public sealed class NamedClusterTests : IClassFixture<SchemaCluster>, IDisposabl
         Assert.Contains("ignored", Run("topic list -X bootstrap.server=HERE").Error);
 
     [Fact]
-    public void The_variable_of_another_program_stops_a_change_until_the_cluster_is_named()
+    public void The_variable_of_another_program_is_only_a_warning()
     {
         _variables["RPK_BROKERS"] = Other;
 
-        Assert.Contains("RPK_BROKERS", Run("topic create doubtful", exitCode: ExitCode.Usage).Error);
-        Assert.Contains("RPK_BROKERS", Run("topic list").Error);
-        Assert.DoesNotContain("RPK_BROKERS", Run("topic create doubtful --context current").Error);
+        Assert.Contains("RPK_BROKERS", Run("topic create warned").Error);
+    }
+
+    [Fact]
+    public void A_misspelt_variable_stops_a_change_until_the_cluster_is_named()
+    {
+        _variables["SLUICE_BROKERS"] = Other;
+
+        Assert.Contains("SLUICE_BROKERS", Run("topic create doubtful", exitCode: ExitCode.Usage).Error);
+        Assert.Contains("SLUICE_BROKERS", Run("topic list").Error);
+        Assert.DoesNotContain("SLUICE_BROKERS", Run("topic create doubtful --context current").Error);
     }
 
     [Fact]

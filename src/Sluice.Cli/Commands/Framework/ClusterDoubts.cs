@@ -54,10 +54,16 @@ internal static class ClusterDoubts
             return $"{ContextStore.Variable} names \"{context}\", but the cluster in use is {cluster.Describe()}.";
         }
         if (!string.IsNullOrEmpty(context)) return null;
-        string? unread =
-            Array.Find(UnreadVariables, name => getVariable(name) is { Length: > 0 } value && !AddressList.Overlap(value, cluster.Address));
+        string? unread = ListUnread(cluster, getVariable).FirstOrDefault();
         return unread is null
             ? null
             : $"{unread} is set, but Sluice's variable is {ChosenCluster.AddressVariable}. The cluster in use is {cluster.Describe()}.";
     }
+
+    /// <summary>True if a misspelt variable that can only be meant for Sluice names another cluster.</summary>
+    public static bool HasSlip(ChosenCluster cluster, Func<string, string?> getVariable) =>
+        ListUnread(cluster, getVariable).Any(static name => name.StartsWith("SLUICE_", StringComparison.Ordinal));
+
+    private static IEnumerable<string> ListUnread(ChosenCluster cluster, Func<string, string?> getVariable) =>
+        UnreadVariables.Where(name => getVariable(name) is { Length: > 0 } value && !AddressList.Overlap(value, cluster.Address));
 }

@@ -48,9 +48,9 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
         bool isNamed = cluster.Origin is null || Get(shared.Context) is not null;
         if (!isNamed && Cluster is null && ClusterDoubts.FindInVariables(cluster, terminal.GetVariable) is { } doubt)
         {
-            // Between Sluice's own two variables, the help says which one wins.
-            bool isDecided = cluster.Origin == ChosenCluster.AddressVariable;
-            if (!isDecided && parsed.CommandResult.Command is FriendlyCommand command && command.ChangesCluster(this))
+            // Between Sluice's own two variables, the help says which one wins. Those of other programs are often set for these alone.
+            bool isSlip = cluster.Origin != ChosenCluster.AddressVariable && ClusterDoubts.HasSlip(cluster, terminal.GetVariable);
+            if (isSlip && parsed.CommandResult.Command is FriendlyCommand command && command.ChangesCluster(this))
                 throw CommandFailedException.Usage($"Nothing was changed. {doubt}\n{ClusterDoubts.Advice}");
             Warn(doubt);
         }
