@@ -12,7 +12,7 @@ internal static class StepLimits
     /// <summary>After so many partitions or records, further requests wait. The last one may add a whole turn to them.</summary>
     public const int RequestPartitions = Partitions / 4;
 
-    /// <summary>A decision with records builds an image and writes a batch, so a step has at most 40 of them.</summary>
+    /// <summary>A decision with records builds an image and writes a batch, so a step has about 40 of them.</summary>
     public const int PartitionsPerBatch = RequestPartitions / 40;
 
     /// <summary>The controller waits while so many records are not committed, so that it can't outrun the other voters.</summary>
