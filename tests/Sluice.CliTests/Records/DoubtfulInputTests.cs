@@ -20,6 +20,7 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     [InlineData("cp1251", "Иван")]
     [InlineData("windows-1250", "Dvořák")]
     [InlineData("1250", "Michał")]
+    [InlineData("cp1250", "Győző")]
     [InlineData("cp1254", "Yılmaz")]
     [InlineData("cp850", "Köln")]
     [InlineData("macroman", "Müller")]

@@ -74,8 +74,8 @@ internal static partial class FileEncoding
     [GeneratedRegex(@"\p{L}+")]
     private static partial Regex Word();
 
-    /// <summary>Three accents in a row, and where Windows-1250 has ć, č, ě, ń and ř.</summary>
-    [GeneratedRegex(@"[^a-z]{3}|iæ\z|\Aè[^r]|è[aeiouk]|ì.|ñ[^aeiouáéíóú]|ñ\z|ø[aei]")]
+    /// <summary>Three accents in a row, and where Windows-1250 has ć, č, ě, ń, ő and ř.</summary>
+    [GeneratedRegex(@"[^a-z]{3}|iæ\z|\Aè[^r]|è[aeiouk]|ì.|ñ[^aeiouáéíóú]|ñ\z|õ(?!e)|ø[aei]")]
     private static partial Regex ForeignSpelling();
 
     [GeneratedRegex("""
