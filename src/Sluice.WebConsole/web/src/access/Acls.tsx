@@ -75,8 +75,8 @@ function NoAuthorizer() {
       <Command text="super.users=User:admin" />
       <p className="muted">
         Name yourself and the user of the nodes in <code>super.users</code>, with semicolons between them. On a listener without a login,
-        everybody is <code>User:ANONYMOUS</code>. The guide <code>docs/secure/running-cluster.md</code> shows how to do this
-        without locking clients out.
+        everybody is <code>User:ANONYMOUS</code>. The guide <code>docs/secure/running-cluster.md</code> shows how to do this without locking
+        clients out.
       </p>
     </div>
   );
