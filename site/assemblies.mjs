@@ -1,0 +1,44 @@
+// Collects the assemblies and XML comments of the packages from the last build, so that DocFX compiles nothing.
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync } from "node:fs";
+import { basename, join } from "node:path";
+import { fail, filesIn, read, stage } from "./files.mjs";
+
+// The first is a program. The others repeat the API of Confluent's packages, under Confluent's names.
+const withoutReference = ["Sluice.Cli", "Sluice.Confluent", "Sluice.Confluent.SchemaRegistry"];
+
+export function stageAssemblies() {
+  const packages = readdirSync("src").filter(name => existsSync(`src/${name}/PACKAGE.md`) && !withoutReference.includes(name));
+  const references = [];
+  // api-filter.yml leaves only the few types of Sluice.Protocol that applications use.
+  for (const name of [...packages, "Sluice.Protocol"]) {
+    const folder = `src/${name}/bin/Debug/net10.0`;
+    for (const file of [`${name}.dll`, `${name}.xml`]) {
+      if (!existsSync(`${folder}/${file}`)) fail(`${folder}/${file} is missing. First run: dotnet build Sluice.slnx`);
+      cpSync(`${folder}/${file}`, `${stage}/assemblies/${file}`);
+    }
+    references.push(...filesIn(folder, ".dll"), ...restoredAssemblies(name));
+  }
+
+  const byName = new Map([...references, ...aspNetAssemblies()].map(file => [basename(file), file]));
+  for (const [name, file] of byName) {
+    if (!existsSync(`${stage}/assemblies/${name}`)) cpSync(file, `${stage}/assemblies/${name}`);
+  }
+  return [...packages, "Sluice.Protocol"].map(name => `assemblies/${name}.dll`);
+}
+
+/** A library's build does not copy the assemblies of its NuGet packages. */
+function restoredAssemblies(project) {
+  const assets = JSON.parse(read(`src/${project}/obj/project.assets.json`));
+  return Object.entries(assets.targets["net10.0"])
+    .filter(([, library]) => library.type === "package")
+    .flatMap(([id, library]) => Object.keys(library.runtime ?? {}).map(file => join(assets.libraries[id].path, file)))
+    .filter(file => file.endsWith(".dll"))
+    .map(file => join(assets.project.restore.packagesPath, file));
+}
+
+function aspNetAssemblies() {
+  const runtimes = execFileSync("dotnet", ["--list-runtimes"], { encoding: "utf8" });
+  const [, version, folder] = [...runtimes.matchAll(/^Microsoft\.AspNetCore\.App (10\.\S+) \[(.*)\]/gm)].at(-1);
+  return filesIn(join(folder, version), ".dll");
+}

@@ -1,0 +1,30 @@
+// Builds the site in artifacts/site. README.md says how.
+import { spawnSync } from "node:child_process";
+import { cpSync, rmSync } from "node:fs";
+import { resolve } from "node:path";
+import { stageAssemblies } from "./assemblies.mjs";
+import { fail, filesIn, output, read, stage, write } from "./files.mjs";
+import { stagePages } from "./pages.mjs";
+import { writeSearchIndex } from "./search-index.mjs";
+
+process.chdir(resolve(import.meta.dirname, ".."));
+for (const folder of [stage, output]) rmSync(folder, { recursive: true, force: true });
+cpSync("src/icon.svg", `${stage}/icon.svg`);
+const parts = stagePages();
+const config = JSON.parse(read("site/docfx.json"));
+config.metadata[0].src = [{ files: stageAssemblies() }];
+write(`${stage}/docfx.json`, JSON.stringify(config));
+
+dotnet("tool", "restore");
+// DocFX only warns of a broken link or anchor.
+dotnet("docfx", `${stage}/docfx.json`, "--warningsAsErrors", "--logLevel", "warning");
+
+writeSearchIndex(parts);
+// The source maps of DocFX's scripts are half of the site's size.
+for (const map of filesIn(`${output}/public`, ".map")) rmSync(map);
+console.log(`The site is in ${output}. To read it, run: dotnet docfx serve ${output}`);
+
+function dotnet(...words) {
+  const { status, error } = spawnSync("dotnet", words, { stdio: "inherit" });
+  if (status !== 0) fail(`"dotnet ${words.join(" ")}" has failed. ${error?.message ?? "Its messages are above."}`);
+}

@@ -1,0 +1,41 @@
+// Checks what build.mjs has built.
+import assert from "node:assert/strict";
+import { resolve } from "node:path";
+import test from "node:test";
+import { filesIn, output, read } from "./files.mjs";
+import { rank } from "./template/public/ranking.js";
+
+process.chdir(resolve(import.meta.dirname, ".."));
+const pages = JSON.parse(read(`${output}/search.json`));
+
+for (const [query, page] of [
+  ["disk full", "docs/recover/disks.html"],
+  ["Why is my disk full?", "docs/recover/disks.html"],
+  ["TLS", "docs/secure/tls.html"],
+  ["dead letter", "docs/dotnet/retries.html"],
+  ["num.io.threads", "docs/reference/settings.html"],
+  ["SLU1004", "docs/errors.html"],
+  ["IProducer", "api/Sluice.IProducer-2.html"],
+  ["리밸런싱", "docs/course/ko/2-rebalancing.html"],
+]) {
+  test(`a search for "${query}" leads to ${page}`, () => assert.equal(rank(pages, query)[0]?.page.href, page));
+}
+
+test("a query without words finds nothing", () => assert.deepEqual(rank(pages, "(*:\\"), []));
+
+test("a page that forwards an old address is built, but neither listed nor searched", () => {
+  assert.match(read(`${output}/docs/how-to/alarms.html`), /recover\/README\.html/);
+  assert.doesNotMatch(read(`${output}/docs/toc.json`) + read(`${output}/docs/internals/toc.json`), /how-to\//);
+  assert.ok(!pages.some(page => page.href.includes("how-to/")));
+});
+
+test("the main types show their example", () => {
+  for (const type of ["KafkaClient", "Hosting.ListenerBuilder", "Outbox.IOutbox", "Streams.KStream-2", "Testing.TestCluster"]) {
+    assert.ok(/Examples<\/h2>\s*<pre>/.test(read(`${output}/api/Sluice.${type}.html`)), type);
+  }
+});
+
+test("no page loads anything from another host", () => {
+  const loading = filesIn(output, ".html").filter(file => /<(script|link|img|iframe)\b[^>]*(src|href)="(https?:)?\/\//.test(read(file)));
+  assert.deepEqual(loading, []);
+});

@@ -1,0 +1,65 @@
+// The search box and its results. They have the classes of DocFX's own, and so its styles.
+import { patternsOf, phraseOf, rank } from "./ranking.js";
+
+const root = new URL("..", import.meta.url);
+const maxResults = 30;
+const excerptLength = 240;
+let index;
+
+export function addSearch() {
+  const input = element("input", { type: "search", className: "form-control", placeholder: "Search", ariaLabel: "Search" });
+  const form = element("form", { id: "search", className: "search", role: "search" }, element("i", { className: "bi bi-search" }), input);
+  const results = element("div", { id: "search-results", className: "container-xxl search-results" });
+  document.getElementById("navbar").append(form);
+  document.querySelector("main").after(results);
+  // On a phone, the box is behind this button.
+  document.querySelector("header .bi-three-dots").className = "bi bi-search";
+
+  input.addEventListener("input", () => search(input, results));
+  form.addEventListener("submit", event => event.preventDefault());
+  // A result may be a section of the page that the results hide.
+  results.addEventListener("click", event => {
+    if (event.target.closest("a") && !event.ctrlKey && !event.metaKey) document.body.removeAttribute("data-search");
+  });
+}
+
+async function search(input, results) {
+  const query = input.value;
+  if (!document.body.toggleAttribute("data-search", query.trim() !== "")) return;
+  const say = text => results.replaceChildren(element("p", { className: "search-list", role: "status" }, text));
+
+  if (!index) say("Searching…");
+  index ??= fetch(new URL("search.json", root)).then(response => response.json());
+  const pages = await index.catch(() => (index = undefined));
+  if (!pages) return say("The index of the search could not be loaded. Type to try again.");
+  if (query !== input.value) return;
+
+  const patterns = patternsOf(query);
+  const hits = rank(pages, query);
+  say(hits.length ? `Pages with "${query}": ${hits.length}` : `No page has "${query}". Try fewer words.`);
+  results.append(...hits.slice(0, maxResults).map(hit => resultOf(hit, patterns)));
+  scrollTo(0, 0);
+}
+
+function resultOf({ page, section }, patterns) {
+  const isTop = section === page.sections[0];
+  const href = new URL(isTop ? page.href : `${page.href}#${section.id}`, root);
+  const link = element("a", { href }, isTop ? page.title : `${page.title} › ${section.heading}`);
+  const excerpt = element("p", {}, ...excerptOf(section.text, patterns));
+  return element("div", { className: "result" }, element("small", {}, page.part), link, excerpt);
+}
+
+function excerptOf(text, patterns) {
+  const anyWord = new RegExp(`(${patterns.map(pattern => pattern.source).join("|")})`, "i");
+  const found = Math.max(text.search(phraseOf(patterns)), text.search(anyWord));
+  const start = text.lastIndexOf(" ", found - excerptLength / 4) + 1;
+  const end = start + excerptLength;
+  const excerpt = (start > 0 ? "… " : "") + text.slice(start, end) + (end < text.length ? "…" : "");
+  return excerpt.split(anyWord).map((piece, position) => (position % 2 ? element("b", {}, piece) : piece));
+}
+
+function element(name, properties, ...children) {
+  const made = Object.assign(document.createElement(name), properties);
+  made.append(...children);
+  return made;
+}
