@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics.Metrics;
 using System.Text;
@@ -17,7 +18,7 @@ public sealed class RuleTests : IDisposable
     private readonly Meter _meter = new("test");
     private readonly OutboxOptions _options = new();
     private readonly List<ProducerRecord<byte[], byte[]>> _sent = [];
-    private readonly List<string?> _logged = [];
+    private readonly ConcurrentQueue<string?> _logged = [];
     private Func<string, ErrorCode?> _refuse = _ => null;
     private int _allowed = int.MaxValue;
 
@@ -31,7 +32,7 @@ public sealed class RuleTests : IDisposable
 
     private ILogger Log => Stub.Of<ILogger>((_, arguments) =>
     {
-        _logged.AddRange(arguments.OfType<EventId>().Select(id => id.Name));
+        foreach (EventId id in arguments.OfType<EventId>()) _logged.Enqueue(id.Name);
         return true;
     });
 
@@ -154,6 +155,59 @@ public sealed class RuleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_former_relay_that_stops_leaves_its_successor_the_lease()
+    {
+        _options.LeaseDuration = TimeSpan.FromHours(1);
+        RelayLease former = new(_options, Log), successor = new(_options, Log), third = new(_options, Log);
+        Assert.True(await former.RenewAsync(Token));
+        Query("update sluice_relay set expires_ms = 0");
+        Assert.True(await successor.RenewAsync(Token));
+
+        await former.ReleaseAsync(Token);
+
+        Assert.False(await third.RenewAsync(Token));
+    }
+
+    [Fact]
+    public async Task A_running_service_sends_no_further_event_once_another_has_taken_its_lease()
+    {
+        await AddAsync("ta1 ta2");
+        _options.LeaseDuration = TimeSpan.FromMilliseconds(400);
+        TaskCompletionSource sending = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<DeliveryResult> acknowledgement = new();
+        var producer = Stub.Of<IProducer<byte[], byte[]>>((_, _) =>
+        {
+            sending.TrySetResult();
+            return new ValueTask<DeliveryResult>(acknowledgement.Task);
+        });
+        using var service = new OutboxService(_options, () => producer, new(_options.LeaseDuration), CreateMetrics(), Log);
+        await service.StartedAsync(Token);
+        await sending.Task.WaitAsync(SluiceProgram.Patience, Token);
+
+        Query($"update sluice_relay set owner = 'other', expires_ms = {long.MaxValue}");
+        await Until.TrueAsync(() => _logged.Contains("LostLease"), "it has noticed the loss");
+        acknowledgement.SetResult(default);
+        await Until.TrueAsync(() => Left != "ta1 ta2", "the batch has ended");
+        await service.StopAsync(Token);
+
+        Assert.Equal("ta2", Left);
+    }
+
+    /// <summary>The hash keeps a key's events in order, also among instances of different releases.</summary>
+    [Theory]
+    [InlineData("t", "a", -4868507570698649286)]
+    [InlineData("ta", "", 9122816262133589312)]
+    [InlineData("t", null, null)]
+    public async Task A_row_has_the_hash_of_its_topic_and_key(string topic, string? key, long? hash)
+    {
+        var writer = new OutboxWriter(_options, SerdeRegistry.Default, () => { }, Log);
+
+        StoredEvent row = await writer.ToRowAsync(Guid.Empty, topic, key, "value", null, Token);
+
+        Assert.Equal(hash, row.KeyHash);
+    }
+
+    [Fact]
     public async Task The_inbox_admits_an_event_once_for_each_consumer_within_its_retention()
     {
         var inbox = new Inbox(_options);
@@ -230,6 +284,8 @@ public sealed class RuleTests : IDisposable
         return CreateRelay(isForRetries).PublishAsync(Token);
     }
 
+    private OutboxMetrics CreateMetrics() => new(_options, Stub.Of<IMeterFactory>((_, _) => _meter));
+
     private Relay CreateRelay(bool isForRetries)
     {
         var producer = Stub.Of<IProducer<byte[], byte[]>>((_, arguments) =>
@@ -238,7 +294,6 @@ public sealed class RuleTests : IDisposable
             if (_refuse(NameOf(_sent[^1])) is { } error) throw new KafkaException(new Error(error, "", "refused"));
             return default(ValueTask<DeliveryResult>);
         });
-        var metrics = new OutboxMetrics(_options, Stub.Of<IMeterFactory>((_, _) => _meter));
-        return new Relay(_options, producer, () => _sent.Count < _allowed, metrics, Log, isForRetries);
+        return new Relay(_options, producer, () => _sent.Count < _allowed, CreateMetrics(), Log, isForRetries);
     }
 }

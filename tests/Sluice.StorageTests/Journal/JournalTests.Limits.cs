@@ -46,6 +46,17 @@ public sealed partial class JournalTests
     }
 
     [Fact]
+    public void A_later_append_of_the_same_size_does_not_take_the_place_of_a_tail()
+    {
+        LogTail tail = Admit('d');
+        Append(_fixture, 'e');
+
+        _journal.Commit([tail]);
+
+        Assert.Equal("abcd", Start(CutPower()));
+    }
+
+    [Fact]
     public void Nothing_is_copied_from_a_segment_whose_flush_has_failed()
     {
         Append(_fixture, 'd');

@@ -61,7 +61,7 @@ internal sealed class PlayedConsumer<T> : IConsumer<T, T>
 
     public Offset GetPosition(TopicPartition partition) => throw Unused();
 
-    public void Pause(params ReadOnlySpan<TopicPartition> partitions) => throw Unused();
+    public void Pause(params ReadOnlySpan<TopicPartition> partitions) => _resumed.ExceptWith(partitions.ToArray());
 
     public Task CloseAsync(CancellationToken cancellationToken) => throw Unused();
 

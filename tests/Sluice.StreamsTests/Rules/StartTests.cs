@@ -1,6 +1,7 @@
 using Sluice.Streams;
 using Sluice.Streams.Runtime;
 using Sluice.Streams.Tasks;
+using Sluice.Streams.Watermarks;
 using Xunit;
 
 namespace Sluice.StreamsTests.Rules;
@@ -56,6 +57,42 @@ public sealed class StartTests
 
         Assert.Matches(error, failure?.Message ?? "");
         Assert.Equal((Math.Min(shortAnswers, 4), 0), (task.Timers, task.Said.Count));
+    }
+
+    [Fact]
+    public async Task A_task_that_starts_again_forgets_what_it_has_not_committed()
+    {
+        var task = new PlayedTask();
+        TaskRun aborted = await task.StartAsync();
+        task.Add(aborted, "a");
+        while (!aborted.IsAtEnd) await aborted.WorkAsync(TestContext.Current.CancellationToken);
+        Assert.NotEqual(0, task.Owner.State.PendingBytes);
+
+        TaskRun run = await task.StartAsync();
+
+        task.Owner.State.WriteChanges(run.Output);
+        Assert.Equal(0, run.Output.Changes.Count);
+    }
+
+    /// <summary>The earlier owner has sorted the input, and has committed offset 0. This one doesn't sort.</summary>
+    [Theory]
+    [InlineData(-1, -1, "abc")]
+    [InlineData(-1, 1, "c")]
+    [InlineData(0, 0, "bc")]
+    public async Task Records_that_an_earlier_owner_has_taken_out_of_turn_do_not_come_again(long time, long lastDone, string expected)
+    {
+        var task = new PlayedTask(streams => streams.From<string, string>("in").Repartition("r").To("out"), readsRepartition: true);
+        var marks = new TaskMarks();
+        new SortCursor(time, lastDone, End: -1).Write(marks);
+        task.Consumer.Committed[task.Input] = new(task.Input.Topic, 0, 0, Metadata: marks.Write(0));
+        TaskRun run = await task.StartAsync();
+
+        task.Add(run, "abc");
+        while (!run.IsAtEnd) await run.WorkAsync(TestContext.Current.CancellationToken);
+
+        OutputBuffer results = run.Output.Records;
+        Assert.Equal(expected, string.Concat(Enumerable.Range(0, results.Count).Select(i => (char)results[i].Value!.Value.Span[0])));
+        Assert.Equal(3, run.GetOffsets()[0].Offset.Value);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Sluice.Cli.Engines;
+using Sluice.Cli.Engines.Backups;
 using Sluice.Cli.Engines.Mirroring;
 using Sluice.Protocol.Records;
 using Xunit;
@@ -134,6 +135,7 @@ public sealed class CopyTests
 
     [Theory]
     [InlineData("ab", true, 9, "0:0 2:0", null)]
+    [InlineData("ab", true, CompactedEnds.EmptyResponses + 1, "0:0", "delivers no records")] // Only the last offset is delivered.
     [InlineData("ab", true, 1, "0:0", null)]
     [InlineData("ab", false, 9, "0:0", "delivers no records")]
     [InlineData("", true, 9, "0:0", null)]

@@ -29,10 +29,29 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
 
     public Action<FetchResponsePartition>? OnFetched { get; set; }
 
-    public override IAdminClient Admin => Stub.Of<IAdminClient>((call, _) => call switch
+    /// <summary>What the only group has committed for t-0.</summary>
+    public TopicPartitionOffset? Position { get; set; }
+
+    public GroupState GroupState { get; set; } = GroupState.Empty;
+
+    /// <summary>Why the group's position can't be read, or null.</summary>
+    public Error? ReadError { get; set; }
+
+    /// <summary>Why the group's position can't be changed, or null.</summary>
+    public Error? CommitError { get; set; }
+
+    /// <summary>Describes the one partition of the groups' topic.</summary>
+    public Func<(int Leader, int Epoch)> FindCoordinator { get; set; } = () => (1, 0);
+
+    public override IAdminClient Admin => Stub.Of<IAdminClient>((call, arguments) => call switch
     {
         nameof(IAdminClient.DescribeAllTopicsAsync) => Stub.List(Describe("t"), Describe(MirrorNotes.Topic)),
         nameof(IAdminClient.DescribeClusterAsync) => Task.FromResult(new ClusterDescription(id, 1, [new(1, "", 0, null, false)])),
+        nameof(IAdminClient.ListGroupsAsync) => Stub.List(new GroupListing("g", GroupKind.Consumer, GroupState, "consumer")),
+        nameof(IAdminClient.DescribeGroupsAsync) => Stub.List<AdminResult<string, GroupDescription>>(),
+        nameof(IAdminClient.ListOffsetsOfShareGroupsAsync) => Stub.List<AdminResult<string, IReadOnlyList<ShareGroupOffset>>>(),
+        nameof(IAdminClient.ListOffsetsOfGroupsAsync) => Stub.List(((IEnumerable<string>)arguments[0]!).Select(ReadPosition)),
+        nameof(IAdminClient.AlterGroupOffsetsAsync) => Stub.List(((IEnumerable<TopicPartitionOffset>)arguments[1]!).Select(Commit)),
         _ => Stub.List(new AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>(
             ConfigTarget.Topic("t"), new Dictionary<string, ConfigValue> { ["cleanup.policy"] = new("compact", default) })),
     });
@@ -40,6 +59,15 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
     protected override NodeLink Link(BrokerDescription broker) => new PlayedLink(this);
 
     private TopicDescription Describe(string topic) => new(topic, TopicId, false, [new(0, 1, [1], [1]) { LeaderEpoch = Log.Epoch }]);
+
+    private AdminResult<string, IReadOnlyList<TopicPartitionOffset>> ReadPosition(string group) =>
+        new(group, Position is { } position ? [position] : [], ReadError);
+
+    private AdminResult<TopicPartition> Commit(TopicPartitionOffset position)
+    {
+        if (CommitError is null) Position = position;
+        return new(position.TopicPartition, CommitError);
+    }
 
     private TextLog LogOf(string topic) => topic == MirrorNotes.Topic ? Notes : Log;
 
@@ -60,6 +88,9 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
             case OffsetForLeaderEpochRequest { Topics: [{ Partitions: [var asked] }] }:
                 long end = Log.FindEndOf(asked.LeaderEpoch);
                 return new OffsetForLeaderEpochResponse { Topics = [new() { Partitions = [new() { EndOffset = end }] }] };
+            case MetadataRequest:
+                (int leader, int epoch) = FindCoordinator();
+                return new MetadataResponse { Topics = [new() { Partitions = [new() { LeaderId = leader, LeaderEpoch = epoch }] }] };
             default:
                 return Produce((ProduceRequest)request);
         }

@@ -1,0 +1,123 @@
+using Sluice.Cli.Engines.Mirroring;
+using Xunit;
+
+namespace Sluice.CliTests.Mirroring.Rules;
+
+/// <summary>Where a group goes on after its move to the target. <see cref="TextLog"/> explains the notation of logs.</summary>
+public sealed class PositionTests
+{
+    private PlayedMirror _mirror = new("abcd", "abcd");
+    private OffsetMap _map = PlayedMirror.Parse("0:0 =4:4");
+
+    private GroupOffsetCopy Copy => field ??= new(_mirror.Context);
+
+    private long? Copied => _mirror.Target.Position?.Offset.Value;
+
+    [Theory]
+    [InlineData("a.b.cd", new[] { 0, 1, 2, 5, 5, 6, 9 }, new[] { 0, 1, 1, 3, 3, 4, 4 })]
+    [InlineData("a.b.cd", new[] { 5, 1 }, new[] { 3, 1 })] // rewound on the source
+    [InlineData("__b.cd", new[] { 5 }, new[] { 2 })]
+    public async Task Records_are_counted_where_the_map_does_not_tell(string source, int[] positions, int[] expected)
+    {
+        (_mirror, _map) = (new(source, "abcd"), PlayedMirror.Parse("0:0 6:4"));
+
+        foreach ((int position, int copied) in positions.Zip(expected)) Assert.Equal((true, copied), (await CopyAsync(position), Copied));
+    }
+
+    [Fact]
+    public async Task Records_that_were_counted_still_count_after_their_deletion()
+    {
+        (_mirror, _map) = (new("a.b.cd", "abcd"), PlayedMirror.Parse("0:0 6:4"));
+        await CopyAsync(3);
+        _mirror.Source.Log = new("___.cd");
+
+        Assert.Equal((true, 2), (await CopyAsync(3), Copied));
+        Assert.Equal((true, 3), (await CopyAsync(5), Copied));
+    }
+
+    [Fact]
+    public async Task A_position_waits_until_all_records_before_it_can_be_counted()
+    {
+        (_mirror, _map) = (new("a.|b.cd", "abcd"), PlayedMirror.Parse("0:0 6:4"));
+
+        Assert.Equal((false, null), (await CopyAsync(5), Copied));
+        Assert.Equal((true, 1), (await CopyAsync(1), Copied));
+    }
+
+    [Theory]
+    [InlineData("abcd", "a.b.cd", 3, 5)]
+    [InlineData("abcd", "a...cd", 2, 1)] // Compaction has removed b, and the group has not read c.
+    [InlineData("aacd", "_.a.cd", 1, 1)]
+    [InlineData("_bcd", "a.b.cd", 3, 0)]
+    public async Task The_way_back_passes_only_originals_whose_copies_were_read(string source, string target, int position, int expected)
+    {
+        (_mirror, _map) = (new(source, target), PlayedMirror.Parse("0:0 4:6") with { TurnedAt = 4 });
+
+        Assert.Equal((true, expected), (await CopyAsync(position), Copied));
+    }
+
+    [Fact]
+    public async Task A_position_keeps_its_metadata_but_not_its_epoch_and_is_written_once()
+    {
+        await CopyAsync(2, "old");
+        await CopyAsync(2, "new");
+        await CopyAsync(2, "new");
+
+        Assert.Equal(new TopicPartitionOffset("t", 0, 2, LeaderEpoch: -1, "new"), _mirror.Target.Position);
+        Assert.Equal(4, _mirror.Target.Notes.End); // a note and a receipt for each change
+    }
+
+    [Theory]
+    [InlineData(GroupState.Stable, null, 1, "has members")]
+    [InlineData(GroupState.Empty, ErrorCode.UnknownMemberId, 1, "has members")]
+    [InlineData(GroupState.Empty, null, 2, "positions of its own")]
+    public async Task A_group_that_works_on_the_target_is_left_alone(GroupState state, ErrorCode? refusal, int own, string warning)
+    {
+        await CopyAsync(1);
+        (_mirror.Target.GroupState, _mirror.Target.Position) = (state, new("t", 0, own));
+        if (refusal is { } code) _mirror.Target.CommitError = new(code, "", "");
+
+        Assert.Equal((true, own), (await CopyAsync(3), Copied));
+        Assert.Matches(warning, Assert.Single(_mirror.Said));
+
+        (_mirror.Target.GroupState, _mirror.Target.CommitError) = (GroupState.Empty, null);
+        Assert.Equal((true, own == 1 ? 3 : own), (await CopyAsync(3), Copied));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_position_that_cannot_be_read_does_not_count_as_missing(bool isOnSource)
+    {
+        (isOnSource ? _mirror.Source : _mirror.Target).ReadError = Loading();
+
+        Assert.Equal((false, null), (await CopyAsync(2), Copied));
+    }
+
+    [Theory]
+    [InlineData(0, false, true, true)]
+    [InlineData(-1, false, true, false)]
+    [InlineData(0, true, true, false)]
+    [InlineData(0, false, false, false)]
+    public async Task A_list_of_groups_is_complete_only_from_a_steady_coordinator(int leader, bool moves, bool isLoaded, bool areAll)
+    {
+        int epoch = 0;
+        _mirror.Source.FindCoordinator = () => (leader, moves ? epoch++ : 0);
+        _mirror.Source.ReadError = isLoaded ? null : Loading();
+        await _mirror.RefreshAsync();
+
+        Assert.Equal(areAll, (await new GroupSurvey(_mirror.Context).RunAsync()).AreAll);
+        Assert.Equal(areAll, _mirror.Context.Report.RetryReason is null);
+        Assert.Equal(areAll, await CopyAsync(2));
+    }
+
+    private static Error Loading() => new(ErrorCode.CoordinatorLoadInProgress, "", "") { IsRetriable = true };
+
+    /// <summary>Returns false if the mirror must try again.</summary>
+    private async Task<bool> CopyAsync(long position, string? metadata = null)
+    {
+        _mirror.Source.Position = new("t", 0, position, LeaderEpoch: 7, metadata);
+        await Task.WhenAll(_mirror.Source.RefreshAsync(), _mirror.Target.RefreshAsync());
+        return await Copy.RunAsync(new() { [_mirror.Log.Partition] = new CopyState(_map, null, null) });
+    }
+}
