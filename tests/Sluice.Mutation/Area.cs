@@ -22,7 +22,7 @@ internal sealed record Area(string Name, string Project, string Files, params Te
     private const string KeepingFiles = "Keeping/(TopicHolds|PartitionRestore|KeepingRules)|Images/(KeptPartition|DeletedTieredTopics)";
 
     private const string MirrorFiles = "Engines/Mirroring/(TargetWriter|Record|PendingWrites|MirroredPartition|MirrorNotes|Batch"
-        + "|FetchedBatches|Offset|CopyState|SharedProducer|LogComparison|TailComparison|DivergenceSearch|GroupOffsetHistory)";
+        + "|FetchedBatches|Offset|CopyState|SharedProducer|LogComparison|TailComparison|DivergenceSearch|Group)";
 
     private const string BackupFiles = @"Engines/Backups/(BackupFolder|LogCopy\.|TransactionCut|OffsetReplay|ShareReplay|CompactedEnds"
         + @"|Manifest\.|RestoredSegments|SegmentWriter)";

@@ -43,6 +43,8 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
     /// <summary>Describes the one partition of the groups' topic.</summary>
     public Func<(int Leader, int Epoch)> FindCoordinator { get; set; } = () => (1, 0);
 
+    public ErrorCode MetadataError { get; set; }
+
     public override IAdminClient Admin => Stub.Of<IAdminClient>((call, arguments) => call switch
     {
         nameof(IAdminClient.DescribeAllTopicsAsync) => Stub.List(Describe("t"), Describe(MirrorNotes.Topic)),
@@ -51,7 +53,7 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
         nameof(IAdminClient.DescribeGroupsAsync) => Stub.List<AdminResult<string, GroupDescription>>(),
         nameof(IAdminClient.ListOffsetsOfShareGroupsAsync) => Stub.List<AdminResult<string, IReadOnlyList<ShareGroupOffset>>>(),
         nameof(IAdminClient.ListOffsetsOfGroupsAsync) => Stub.List(((IEnumerable<string>)arguments[0]!).Select(ReadPosition)),
-        nameof(IAdminClient.AlterGroupOffsetsAsync) => Stub.List(((IEnumerable<TopicPartitionOffset>)arguments[1]!).Select(Commit)),
+        nameof(IAdminClient.AlterGroupOffsetsAsync) => Stub.List(Commit(Assert.Single((IEnumerable<TopicPartitionOffset>)arguments[1]!))),
         _ => Stub.List(new AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>(
             ConfigTarget.Topic("t"), new Dictionary<string, ConfigValue> { ["cleanup.policy"] = new("compact", default) })),
     });
@@ -90,7 +92,10 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
                 return new OffsetForLeaderEpochResponse { Topics = [new() { Partitions = [new() { EndOffset = end }] }] };
             case MetadataRequest:
                 (int leader, int epoch) = FindCoordinator();
-                return new MetadataResponse { Topics = [new() { Partitions = [new() { LeaderId = leader, LeaderEpoch = epoch }] }] };
+                return new MetadataResponse
+                {
+                    Topics = [new() { ErrorCode = (short)MetadataError, Partitions = [new() { LeaderId = leader, LeaderEpoch = epoch }] }],
+                };
             default:
                 return Produce((ProduceRequest)request);
         }

@@ -8,8 +8,9 @@ public sealed class PositionTests
 {
     private PlayedMirror _mirror = new("abcd", "abcd");
     private OffsetMap _map = PlayedMirror.Parse("0:0 =4:4");
+    private CancellationToken _stop;
 
-    private GroupOffsetCopy Copy => field ??= new(_mirror.Context);
+    private GroupOffsetCopy Copy => field ??= new(_mirror.Context with { Stop = _stop });
 
     private long? Copied => _mirror.Target.Position?.Offset.Value;
 
@@ -109,6 +110,42 @@ public sealed class PositionTests
         Assert.Equal(areAll, (await new GroupSurvey(_mirror.Context).RunAsync()).AreAll);
         Assert.Equal(areAll, _mirror.Context.Report.RetryReason is null);
         Assert.Equal(areAll, await CopyAsync(2));
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.UnknownTopicOrPartition, "^$")]
+    [InlineData(ErrorCode.TopicAuthorizationFailed, "^Without Describe")]
+    [InlineData(ErrorCode.LeaderNotAvailable, "^__consumer_offsets")]
+    public async Task Unknown_coordinators_are_reported_unless_no_group_has_ever_needed_one(ErrorCode error, string message)
+    {
+        _mirror.Source.MetadataError = error;
+
+        Exception? failure = await Record.ExceptionAsync(() => CopyAsync(2));
+
+        Assert.Matches(message, failure?.Message ?? string.Concat(_mirror.Said));
+    }
+
+    [Fact]
+    public async Task A_mirror_that_stops_sends_no_commit_that_could_arrive_after_its_end()
+    {
+        using var stop = new CancellationTokenSource();
+        _stop = stop.Token;
+        _mirror.Target.OnProduced = _ => stop.Cancel();
+
+        for (int round = 0; round < 2; round++) Assert.Equal((false, null), (await CopyAsync(2), Copied));
+
+        Assert.Equal(1, _mirror.Target.Notes.End); // a note, but no receipt
+    }
+
+    [Fact]
+    public async Task A_pattern_that_matches_no_group_fails_the_mirror()
+    {
+        MirrorContext context = _mirror.Context with { Options = _mirror.Context.Options with { Groups = new("other", null) } };
+        await _mirror.RefreshAsync();
+
+        await new GroupOffsetCopy(context).RunAsync([]);
+
+        Assert.True(context.Report.HasFailed);
     }
 
     private static Error Loading() => new(ErrorCode.CoordinatorLoadInProgress, "", "") { IsRetriable = true };
