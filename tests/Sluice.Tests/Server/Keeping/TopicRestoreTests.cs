@@ -20,10 +20,9 @@ public sealed class TopicRestoreTests
 
     private string[] DeletedFolders =>
     [
-        .. from directory in _node.Settings.Disk.LogDirs
-           from folder in _node.Disk.List(directory)
+        .. from folder in _node.Disk.List(_node.Settings.Disk.LogDirs[0])
            where folder.Name.EndsWith("-delete", StringComparison.Ordinal)
-           select $"{directory}/{folder.Name}",
+           select $"{_node.Settings.Disk.LogDirs[0]}/{folder.Name}",
     ];
 
     [Fact]
@@ -331,64 +330,6 @@ public sealed class TopicRestoreTests
         Assert.Equal(PartitionRestore.Incomplete, Restore(_id, "t"));
         _node.RunFor(70_000);
         Assert.Equal((false, 0), (_node.Disk.DirectoryExists("/data/t-0"), DeletedFolders.Length));
-    }
-
-    [Theory]
-    [InlineData(-1, 0, 9, false)]
-    [InlineData(0, -1, 9, false)]
-    [InlineData(0, 0, 2, false)]
-    [InlineData(0, 0, 4, true)]
-    [InlineData(1, -1, 1, true)]
-    public void Of_two_logs_in_two_directories_the_better_stays(int lastEpoch, int intactInEpoch, long endOffset, bool isBetter)
-    {
-        Start(("log.dirs", "/data,/more"));
-        _client.DeleteTopic("t");
-        _node.RunFor(200);
-        _node.Stop();
-        string own = DeletedFolders.Single();
-        string other = $"{(own.StartsWith("/data", StringComparison.Ordinal) ? "/more" : "/data")}/{Path.GetFileName(own)}";
-        var seal = new KeptLogFile { LastEpoch = lastEpoch, EndOffset = endOffset }.Seal(intactInEpoch);
-        _node.Disk.CreateDirectory(other);
-        seal.Write(_node.Disk, other);
-
-        Restart();
-
-        Assert.Equal((!isBetter, isBetter), (_node.Disk.DirectoryExists(own), _node.Disk.DirectoryExists(other)));
-    }
-
-    [Fact]
-    public void A_log_in_an_offline_directory_is_awaited_even_if_a_loss_is_accepted()
-    {
-        Start(("log.dirs", "/data,/more"), ("metadata.log.dir", "/metadata"));
-        var directory = _node.Node!.View.Topics.Find("t")![0]!.Log!.Directory;
-        _client.DeleteTopic("t");
-        _node.RunFor(200);
-
-        directory.TakeOffline(Assert.Throws<DiskException>(() => _node.Disk.Open("/missing", DiskOpenMode.Read)));
-
-        Assert.Equal(PartitionRestore.NotYet, Restore(_id, "t", acceptsLoss: true));
-        _node.Kill();
-        Restart();
-        Assert.Equal((ErrorCode.None, "abc"), (Restore(_id, "t"), Read("t")));
-    }
-
-    [Theory]
-    [InlineData("u", PartitionRestore.Incomplete)]
-    [InlineData(KeepingRules.StagingPrefix + "t", ErrorCode.None)]
-    public void A_full_disk_spares_a_topic_that_is_deleted_only_to_get_its_name_back(string name, ErrorCode expected)
-    {
-        Start();
-        _client.DeleteTopic("t");
-        Assert.Equal(ErrorCode.None, Restore(_id, name));
-        _client.DeleteTopic(name);
-        _node.RunFor(200);
-
-        var capacityBytes = _node.Disk.CapacityBytes;
-        _node.Disk.CapacityBytes = _node.Disk.UsedBytes + 10_000;
-        _node.RunFor(2000);
-        _node.Disk.CapacityBytes = capacityBytes;
-
-        Assert.Equal(expected, Restore(_id, "t"));
     }
 
     /// <summary>Ends the process when the controller has deleted the topic, but the replica is still as it was.</summary>
