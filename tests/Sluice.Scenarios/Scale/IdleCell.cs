@@ -7,8 +7,10 @@ namespace Sluice.Scenarios.Scale;
 internal static class IdleCell
 {
     private const double MostGrowth = 1.5;
-    private const int SettleMs = 2_000;
-    private const int WindowMs = 4_000;
+    private const int WindowMs = 10_000;
+
+    /// <summary>New brokers change the probe groups, and a link that was in doubt meanwhile is watched for another ten seconds.</summary>
+    private const int SettleMs = 15_000;
 
     public static IEnumerable<Measurement> Measure(ScaleCluster cluster)
     {
