@@ -7,7 +7,8 @@ internal static class ReplicaFiles
     public static IEnumerable<string> Compare(ProcessCluster cluster, string topic)
     {
         ILookup<string?, string> logs = cluster.Brokers
-            .SelectMany(node => Directory.GetDirectories(node.Folder, $"{topic}-?", SearchOption.AllDirectories))
+            .SelectMany(node => Directory.GetDirectories(node.Folder, $"{topic}-*", SearchOption.AllDirectories))
+            .Where(folder => Path.GetFileName(folder)[(topic.Length + 1)..].All(char.IsAsciiDigit))
             .ToLookup(Path.GetFileName);
         if (logs.Count == 0) yield return $"No broker has files of {topic}.";
         foreach (IGrouping<string?, string> log in logs)
