@@ -22,7 +22,12 @@ export class SluiceNode {
     portsUsed += 3;
     const all = { "sluice.console.listeners": `http://127.0.0.1:${consolePort}`, "group.initial.rebalance.delay.ms": "0", ...settings };
     const overrides = Object.entries(all).flatMap(([name, value]) => ["--override", `${name}=${value}`]);
-    const child = spawn(program, ["up", "--ephemeral", "--port", String(port), "--log-level", "WARN", ...overrides]);
+    return SluiceNode.up("--port", String(port), ...overrides);
+  }
+
+  /** Runs `sluice up` with these options. */
+  static up(...options: string[]): Promise<SluiceNode> {
+    const child = spawn(program, ["up", "--ephemeral", "--log-level", "WARN", ...options]);
     process.on("exit", () => child.kill());
 
     return new Promise((resolve, reject) => {
