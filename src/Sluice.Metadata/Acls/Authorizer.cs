@@ -14,13 +14,9 @@ public sealed class Authorizer(IEnumerable<KafkaPrincipal> superUsers, bool allo
     private const string SampleName = "hardcode";
 
     private readonly HashSet<KafkaPrincipal> _superUsers = [.. superUsers];
-    private readonly HashSet<KafkaPrincipal> _lowerSuperUsers = [.. superUsers.Select(UserAliases.ToLower)];
 
+    /// <summary>Only the exact name counts. No alias makes a super user.</summary>
     public bool IsSuperUser(KafkaPrincipal principal) => _superUsers.Contains(principal);
-
-    /// <summary>A group never makes a super user.</summary>
-    internal bool IsSuperUser(KafkaPrincipal principal, UserAliases? aliases) =>
-        aliases?.Email is { } email ? _lowerSuperUsers.Contains(email) : IsSuperUser(principal);
 
     /// <summary>Returns what a user may do to a resource. Allocates nothing.</summary>
     public AclGrants Decide(AclRules? acls, KafkaPrincipal principal, IPAddress address, AclResourceType type, string name) =>
@@ -30,7 +26,7 @@ public sealed class Authorizer(IEnumerable<KafkaPrincipal> superUsers, bool allo
     internal AclGrants Decide(
         AclRules? acls, KafkaPrincipal principal, UserAliases? aliases, IPAddress address, AclResourceType type, string name)
     {
-        if (IsSuperUser(principal, aliases)) return AclGrants.Everything;
+        if (IsSuperUser(principal)) return AclGrants.Everything;
         if (acls is null) return default;
         AclGrants grants = acls.Collect(principal, aliases, AclHost.Of(address), type, name);
         return allowsUncovered && grants == default && !acls.Covers(type, name) ? AclGrants.Everything : grants;

@@ -109,9 +109,15 @@ internal sealed class OidcSettings
         return refusal is null;
     }
 
-    /// <summary>True if a user is named by an email address, whose case doesn't count. A subject is opaque even with an @.</summary>
-    public bool IsEmail(string user) =>
-        UserClaim != "sub" && user.StartsWith(UserPrefix, StringComparison.Ordinal) && user.AsSpan(UserPrefix.Length).Contains('@');
+    /// <summary>
+    /// True if a user is named by an email address, whose case doesn't count. Only in the claim <c>email</c> are two spellings known to be
+    /// one person. Other claims get no aliases until groups are configured, and a subject is opaque even with an @.
+    /// </summary>
+    public bool IsEmail(string user)
+    {
+        bool holdsAddresses = UserClaim == "email" || (UserClaim != "sub" && Groups.Paths.Count > 0);
+        return holdsAddresses && user.StartsWith(UserPrefix, StringComparison.Ordinal) && user.AsSpan(UserPrefix.Length).Contains('@');
+    }
 
     /// <summary>Says what to do about a discovery document with another issuer. Entra ID has one for all tenants together.</summary>
     public static string AdviseOnIssuer(string? named) => named?.Contains("{tenantid}", StringComparison.Ordinal) == true

@@ -44,12 +44,14 @@ public sealed class UserAliasTests
     }
 
     [Theory]
-    [InlineData("User:oidc/KIM@example.com", true)]
+    [InlineData("User:oidc/Kim@example.com", true)]
+    [InlineData("User:oidc/kim@example.com", false)]
     [InlineData("Group:devs", false)]
-    public void An_email_address_makes_a_super_user_in_any_case_and_a_group_makes_none(string listed, bool isSuper)
+    public void No_alias_makes_a_super_user(string listed, bool isSuper)
     {
         var authorizer = new Authorizer([KafkaPrincipal.TryParse(listed)!], allowsUncovered: false);
-        Assert.Equal(isSuper, authorizer.IsSuperUser(Kim, UserAliases.Create(Kim, ["devs"], isEmail: true)));
+        var aliases = UserAliases.Create(Kim, ["devs"], isEmail: true);
+        Assert.Equal(isSuper, authorizer.Decide(AclRules.Empty, Kim, aliases, Address, Topic, "orders").Allows(AclOperation.Write));
     }
 
     private static AclImage Create(string principal, string host, AclPermissionType permission) =>

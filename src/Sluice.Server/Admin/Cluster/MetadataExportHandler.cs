@@ -36,7 +36,7 @@ internal sealed class MetadataExportHandler(BlockingPool pool) : ClusterCallHand
     public static ErrorCode Admit(bool isEncrypted, Authorizer? authorizer, AclRules acls, Caller caller)
     {
         if (!isEncrypted || authorizer is null) return ErrorCode.SecurityDisabled;
-        if (authorizer.IsSuperUser(caller.Principal, caller.Aliases)) return ErrorCode.None;
+        if (authorizer.IsSuperUser(caller.Principal)) return ErrorCode.None;
         AclGrants grants = new Authorizer([], allowsUncovered: false)
             .Decide(acls, caller.Principal, caller.Aliases, caller.Address, AclResourceType.Cluster, AclNames.Cluster);
         return grants.Allows(AclOperation.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed;

@@ -46,13 +46,13 @@ internal readonly struct Access
     public bool IsQuiet { get; private init; }
 
     private bool DependsOnAliases =>
-        Caller.Aliases is not null && Acls is not null && _node?.Authorizer.IsSuperUser(Caller.Principal, Caller.Aliases) == false;
+        Caller.Aliases is not null && Acls is not null && _node?.Authorizer.IsSuperUser(Caller.Principal) == false;
 
     /// <summary>Returns why the request must not reach its handler, or no error. A request for one group passes its id.</summary>
     public ErrorCode Admit(string? group)
     {
         if (_node is null || Needs.Length == 0) return ErrorCode.None;
-        if (Acls is null && !_node.Authorizer.IsSuperUser(Caller.Principal, Caller.Aliases))
+        if (Acls is null && !_node.Authorizer.IsSuperUser(Caller.Principal))
         {
             _node.Audit.OnTooEarly(this);
             return ErrorCode.NotController; // the sender asks again, while a refusal would be final

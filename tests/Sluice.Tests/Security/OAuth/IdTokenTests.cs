@@ -82,11 +82,13 @@ public sealed class IdTokenTests
     }
 
     [Theory]
-    [InlineData("email", "oidc/ann@example.com")]
-    [InlineData("sub", null)]
-    public void The_case_of_an_address_does_not_count_but_that_of_a_subject_does(string claim, string? lower)
+    [InlineData("email", "", "oidc/ann@example.com")]
+    [InlineData("preferred_username", "", null)]
+    [InlineData("preferred_username", "groups", "oidc/ann@example.com")]
+    [InlineData("sub", "groups", null)]
+    public void Until_groups_are_configured_only_the_claim_email_matches_in_any_case(string claim, string groups, string? lower)
     {
-        Start($"user.claim={claim}");
+        Start($"user.claim={claim}", $"groups.claim={groups}");
         Assert.Equal(lower, FindAliases($"'{claim}':'Ann@example.com'")?.Email?.Name);
     }
 
@@ -137,9 +139,9 @@ public sealed class IdTokenTests
         return FakeProvider.Issue(claims: string.Join(',', kept.Append(changes)).TrimEnd(','));
     }
 
-    private void Start(string setting)
+    private void Start(params string[] more)
     {
-        string[] settings = ["issuer=https://login.test", "client.id=console", setting];
+        string[] settings = ["issuer=https://login.test", "client.id=console", .. more];
         var config = _keys.Configure([.. settings.Select(line => $"sluice.console.oidc.{line}")]) with { Providers = _provider };
         var listeners = new OAuthListeners(_log);
         listeners.AddIdTokens(_enabled, OidcSettings.Read(config.Find, (name, _) => throw new FormatException(name))!, config, 0);
