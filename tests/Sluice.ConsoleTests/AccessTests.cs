@@ -83,6 +83,12 @@ public sealed class AccessTests
         quota.limits["producer_byte_rate"] = null;
         await console.SendAsync("PUT", "quotas", quota);
         await WaitForTotalAsync(console, "quotas", 0);
+
+        quota.limits["producer_byte_rate"] = 1e6;
+        await console.SendAsync("PUT", "quotas", quota with { clients = new { user = "User:ann" } });
+        JsonNode slip = (await WaitForTotalAsync(console, "quotas", 1))["items"]![0]!;
+        Assert.Contains("Leave out \"User:\"", (string?)slip["warning"], StringComparison.Ordinal);
+        Assert.Null(row["warning"]);
     }
 
     private static Task<JsonNode> WaitForTotalAsync(TestConsole console, string path, int total) =>

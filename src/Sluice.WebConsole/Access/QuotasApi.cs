@@ -27,9 +27,7 @@ internal static class QuotasApi
     {
         QuotaRow quota = await call.ReadAsync(AccessJson.Default.QuotaRow);
         call.Audit($"set the quotas of {quota.Clients} to {string.Join(", ", quota.Limits)}");
-        string? problem = QuotaInput.FindProblem(quota.Clients)
-            ?? await QuotaInput.FindNewSlipAsync(call.Admin, quota.Clients, call.Cancellation);
-        if (problem is not null) throw new ProblemException(400, problem);
+        if (QuotaInput.FindProblem(quota.Clients) is { } problem) throw new ProblemException(400, problem);
         await call.Admin.AlterClientQuotasAsync(quota.Clients, quota.Limits, validateOnly: false, call.Cancellation);
     }
 }
@@ -38,4 +36,6 @@ internal static class QuotasApi
 internal sealed record QuotaRow(QuotaClients Clients, Dictionary<string, double?> Limits)
 {
     public string Description => Clients.ToString();
+
+    public string? Warning => QuotaInput.FindSlip(Clients, "an empty name") is { } slip ? $"It may limit nobody. {slip}" : null;
 }

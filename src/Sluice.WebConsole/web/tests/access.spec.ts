@@ -49,11 +49,12 @@ test("without an authorizer the page says how to get one, and users and quotas s
 
   await page.getByRole("link", { name: "Quotas" }).click();
   await page.getByRole("button", { name: "Add quota" }).click();
-  await page.keyboard.type("carol");
+  await page.keyboard.type("User:carol");
   await page.getByLabel("Produce").fill("1048576");
   await inspect("quota-add");
   await page.keyboard.press("Enter");
   await expect(row).toContainText("1 MiB/s");
+  await expect(row).toContainText("It may limit nobody");
   await inspect("quotas");
   await row.getByRole("button", { name: "Edit" }).click();
   await page.getByLabel("Produce").clear();

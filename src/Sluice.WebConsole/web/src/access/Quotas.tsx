@@ -1,6 +1,6 @@
 import { useState } from "react";
 import { change, format, useApi, useList, type Paged } from "../lib";
-import { actionsColumn, Button, Empty, FormDialog, PagedTable, Search, TextField, toast, type Column } from "../ui";
+import { actionsColumn, Button, Empty, FormDialog, Notice, PagedTable, Search, TextField, toast, type Column } from "../ui";
 import type { Quota } from "./types";
 
 const byteRate = (limit: number) => `${format.bytes(limit)}/s`;
@@ -18,7 +18,15 @@ export function Quotas() {
   const quotas = useApi<Paged<Quota>>("quotas", list.query);
   const [editing, setEditing] = useState<{ quota?: Quota }>();
   const columns: Column<Quota>[] = [
-    { title: "For", cell: row => row.description },
+    {
+      title: "For",
+      cell: row => (
+        <>
+          {row.description}
+          {row.warning && <Notice tone="warn">{row.warning}</Notice>}
+        </>
+      ),
+    },
     ...limits.map(({ key, title, show }) => ({
       title,
       numeric: true,

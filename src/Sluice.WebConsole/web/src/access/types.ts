@@ -33,5 +33,6 @@ export interface Quota {
   /** The empty name stands for all that have no quota of their own. */
   clients: { user?: string | null; clientId?: string | null; ip?: string | null };
   description: string;
+  warning?: string | null;
   limits: Record<string, number | null>;
 }
