@@ -27,6 +27,9 @@ internal sealed class QuotaOptions
             $"{unknown} is no limit for {clients}.{HumanText.Suggest(unknown, known)}\nThe limits are: {string.Join(", ", known)}.");
     }
 
+    public static string Describe(QuotaClients clients, IEnumerable<string> names, Func<string, double> getLimit) =>
+        $"{string.Join(", ", names.Select(name => $"{name}={QuotaInput.FormatLimit(getLimit(name))}"))} for {clients}";
+
     /// <summary>Returns the flags, which may all be missing.</summary>
     public QuotaClients ReadFilter(CommandRun run) => new(ReadName(run, _user), ReadName(run, _clientId), ReadName(run, _ip));
 

@@ -40,7 +40,7 @@ internal sealed class QuotaSet : FriendlyCommand
         if (await QuotaInput.FindNewSlipAsync(client.Admin, clients, CancellationToken.None) is { } slip)
             throw CommandFailedException.Usage(slip);
         await client.Admin.AlterClientQuotasAsync(clients, limits, validateOnly: run.IsDryRun);
-        string values = string.Join(", ", limits.Select(static limit => $"{limit.Key}={QuotaInput.FormatLimit(limit.Value!.Value)}"));
-        return run.Finish($"{(run.IsDryRun ? "Would set" : "Set")} {values} for {clients}.");
+        string quota = QuotaOptions.Describe(clients, limits.Keys, name => limits[name]!.Value);
+        return run.Finish($"{(run.IsDryRun ? "Would set" : "Set")} {quota}.");
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
-using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Quotas;
 
@@ -40,11 +39,11 @@ internal sealed class QuotaUnset : FriendlyCommand
         if (named.Except(present.Keys).FirstOrDefault() is { } missing) throw NotFound($"{missing} is not set for {clients}.");
 
         string[] removed = [.. (named.Length > 0 ? named.Distinct() : present.Keys).Order(StringComparer.Ordinal)];
-        string values = string.Join(", ", removed.Select(name => $"{name}={QuotaInput.FormatLimit(present[name])}"));
-        if (named.Length == 0 && !run.IsDryRun) run.Confirm($"This removes {values} for {clients}.");
+        string quota = QuotaOptions.Describe(clients, removed, name => present[name]);
+        if (named.Length == 0 && !run.IsDryRun) run.Confirm($"This removes {quota}.");
         Dictionary<string, double?> limits = removed.ToDictionary(static name => name, static _ => (double?)null);
         await client.Admin.AlterClientQuotasAsync(clients, limits, validateOnly: run.IsDryRun);
-        return run.Finish($"{(run.IsDryRun ? "Would remove" : "Removed")} {values} for {clients}.");
+        return run.Finish($"{(run.IsDryRun ? "Would remove" : "Removed")} {quota}.");
     }
 
     private static CommandFailedException NotFound(string message) =>
