@@ -63,14 +63,15 @@ internal sealed class TopicCreate : FriendlyCommand
         if (results.FirstOrDefault(static one => one.IsSuccess)?.Value is { ReplicationFactor: var copies })
             await IdleSettings.WarnOfNewTopicAsync(run, client.Admin, changes, copies > 0 ? copies : int.MaxValue);
         foreach (CreatedTopic topic in results.Select(static one => one.Value).OfType<CreatedTopic>())
-        {
-            string partitions = HumanText.FormatCount(topic.Partitions, "partition");
-            string replicas = HumanText.FormatCount(topic.ReplicationFactor, "replica");
-            run.Say($"{(run.IsDryRun ? "Would create" : "Created")} the topic \"{topic.Name}\" with {partitions} and {replicas}.");
-        }
+            run.Say($"{(run.IsDryRun ? "Would create" : "Created")} the topic \"{topic.Name}\"{DescribeSize(topic)}.");
         await UndoHints.WarnOfNamesakesAsync(run, client.Admin, [.. from topic in results where topic.IsSuccess select topic.Value!.Name]);
         return run.Report(results.Except(existing));
     }
+
+    /// <summary>The cluster tells the numbers only to a user who has DescribeConfigs for the topic.</summary>
+    private static string DescribeSize(CreatedTopic topic) => topic.Partitions > 0
+        ? $" with {HumanText.FormatCount(topic.Partitions, "partition")} and {HumanText.FormatCount(topic.ReplicationFactor, "replica")}"
+        : "";
 
     private async Task ExplainExistingAsync(CommandRun run, IAdminClient admin, string name, Dictionary<string, string> settings)
     {
