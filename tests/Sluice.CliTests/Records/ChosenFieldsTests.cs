@@ -30,6 +30,20 @@ public sealed class ChosenFieldsTests(SchemaCluster sluice) : IClassFixture<Sche
         Assert.Equal((matches, matches), (search.Matches(Record), search.Matches(Record)));
     }
 
+    [Theory]
+    [InlineData("s = (x)")]
+    [InlineData("(s = (x))")]
+    [InlineData("(s = (x) or s = y) and (s ~ x)")]
+    [InlineData("(s ~ ()")]
+    [InlineData("(kg) > 4")]
+    [InlineData("((kg)=5 or s = y)")]
+    [InlineData("(s) and (s='(x)')")]
+    public void Names_and_values_keep_their_own_parentheses(string filter)
+    {
+        var record = DecodedRecord.AsStored(new StoredRecord { Topic = "t", Value = """{"s":"(x)","(kg)":5}"""u8 });
+        Assert.True(new RecordSearch(new SearchTerms { Fields = filter }).Matches(record));
+    }
+
     [Fact]
     public void A_misspelt_alternative_is_noticed_although_another_matches()
     {

@@ -72,7 +72,7 @@ internal sealed partial class FilterParser
 
     private FieldFilter ReadPart()
     {
-        if (!TrySkip(Opening)) return FieldFilter.Of(ReadCondition());
+        if (IsAtNameWithParentheses() || !TrySkip(Opening)) return FieldFilter.Of(ReadCondition());
         _depth++;
         FieldFilter inner = ReadAlternatives();
         _depth--;
@@ -82,13 +82,31 @@ internal sealed partial class FilterParser
     private FieldCondition ReadCondition()
     {
         Match found = Condition.Match(_text, _position);
-
-        // Outside of parentheses, a value may end with one, as in call = f(x).
-        if (_depth > 0) found = Condition.Match(found.Value.TrimEnd(')'));
+        if (_depth > 0) found = Condition.Match(found.Value[..^CountClosings(found)]);
         if (!found.Success) throw Malformed();
         _position += found.Length;
         return new FieldCondition(found.Groups["path"].Value, found.Groups["operator"].Value, found.Groups["wanted"].Value);
     }
+
+    /// <summary>A name closes its own parentheses, as in <c>(kg) &gt; 5</c>. With nothing behind them, they only group.</summary>
+    private bool IsAtNameWithParentheses()
+    {
+        Match found = Condition.Match(_text, _position);
+        ReadOnlySpan<char> path = found.Groups["path"].ValueSpan;
+        return path is ['(', ..] && CountOpen(path) == 0 && (found.Groups["operator"].Success || path[^1] != ')');
+    }
+
+    /// <summary>Counts the parentheses at the end that close groups. In <c>(call = f(x))</c>, the first belongs to the value.</summary>
+    private int CountClosings(Match condition)
+    {
+        ReadOnlySpan<char> word = condition.Groups[condition.Groups["wanted"].Success ? "wanted" : "path"].ValueSpan;
+        int atEnd = word.Length - word.TrimEnd(')').Length;
+        int unopened = -CountOpen(word);
+        int neededByGroups = _depth - _text.AsSpan(_position + condition.Length).Count(')');
+        return Math.Clamp(Math.Max(unopened, neededByGroups), 0, atEnd);
+    }
+
+    private static int CountOpen(ReadOnlySpan<char> word) => word.Count('(') - word.Count(')');
 
     private bool TrySkip(Regex word)
     {
