@@ -14,4 +14,7 @@ internal enum TextFit
 
     /// <summary>It takes other values, so a text is a string only if it is no JSON.</summary>
     Mixed,
+
+    /// <summary>The same, but its numbers have no fractions.</summary>
+    WholeNumber,
 }

@@ -136,7 +136,7 @@ public sealed class FieldEncoder
     private bool MeansString(ReadOnlySpan<byte> bare) => FindFit(null) switch
     {
         TextFit.Text or TextFit.OptionalText => true,
-        TextFit.Mixed => PlainText.FindJsonFault(bare) is not null,
+        TextFit.Mixed or TextFit.WholeNumber => PlainText.FindJsonFault(bare) is not null,
         _ => false,
     };
 

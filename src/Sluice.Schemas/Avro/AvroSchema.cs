@@ -79,6 +79,8 @@ internal sealed class AvroSchema(AvroType root) : ParsedSchema
 
         // Spreadsheets count days from 1900, and Avro from 1970. So the cell 45322 must not pass as a number of days.
         if (field is not null && branches.Any(branch => branch.Logical is DateType)) return TextFit.OptionalText;
+        if (branches.All(branch => branch.Kind is AvroKind.Null or AvroKind.Int or AvroKind.Long) && type.Kind != AvroKind.Null)
+            return TextFit.WholeNumber;
         if (!branches.All(branch => branch is { Kind: AvroKind.Null or (>= AvroKind.Enum and <= AvroKind.Bytes), Logical: null }))
             return TextFit.Mixed;
         return branches.Any(branch => branch.Kind is AvroKind.Null or AvroKind.Enum) ? TextFit.OptionalText : TextFit.Text;

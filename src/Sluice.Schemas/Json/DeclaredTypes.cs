@@ -12,6 +12,7 @@ internal sealed class DeclaredTypes(string? property)
         JsonTypes.Any => TextFit.Unknown,
         JsonTypes.String => TextFit.Text,
         JsonTypes.String | JsonTypes.Null => TextFit.OptionalText,
+        JsonTypes.Integer or (JsonTypes.Integer | JsonTypes.Null) => TextFit.WholeNumber,
         _ => TextFit.Mixed,
     };
 

@@ -124,6 +124,8 @@ internal sealed class ProtobufSchema : ParsedSchema
     {
         ProtoMessage? message = Follow(messagePath.IsEmpty ? [0] : messagePath, countsMaps: true);
         if (field is null || message?.ByName.GetValueOrDefault(field) is not { IsRepeated: false } found) return TextFit.Mixed;
+        if (found.Type is (>= ProtoType.Int64 and <= ProtoType.Fixed32) or ProtoType.UInt32 or >= ProtoType.SFixed32)
+            return TextFit.WholeNumber;
         bool isText = found.Type is ProtoType.String or ProtoType.Bytes || found.Message?.FullName == "google.protobuf.StringValue";
         return isText ? TextFit.OptionalText : TextFit.Mixed;
     }

@@ -19,6 +19,8 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     [InlineData("big5", "台北")]
     [InlineData("cp1251", "Иван")]
     [InlineData("windows-1250", "Dvořák")]
+    [InlineData("cp1250", "Kateřina")]
+    [InlineData("cp1250", "Břeclav")]
     [InlineData("1250", "Michał")]
     [InlineData("cp1250", "Győző")]
     [InlineData("cp1254", "Yılmaz")]
@@ -40,9 +42,17 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     }
 
     [Theory]
+    [InlineData("cp1250", "Szűcs Bălan Braşov Ploieşti Ştefan Częstochowa Kraśnik Kovač")]
+    [InlineData("cp1257", "Rīga Bērzs")]
+    public void One_word_is_doubted_if_no_Western_language_spells_so(string encoding, string words) => Assert.All(words.Split(' '),
+        word => Assert.False(FileEncoding.LooksWestern(FileEncoding.Western.GetString(FileEncoding.Find(encoding)!.GetBytes(word)))));
+
+    [Theory]
+    [InlineData("Nº 5;1ºA;MªJosé;Guimarães;maçã;cœur;Kœnig;août;Nîmes;Inês;caffè")]
     [InlineData("Größe;Müller-Lüdenscheidt;„süß“;5 m³;20 °C;3\u00A0€")]
     [InlineData("l’été à Besançon;«\u00A0créée\u00A0»;n°5;Zoë")]
     [InlineData("¿Cuándo?;Muñoz;Conceição;Søren Kjærgård;£5;Nestlé®")]
+    [InlineData("Høeg;Bøe;Røed;Høie;Færøerne;Cookøerne;2ème;Gößl-Sánchez;Ö;5 µ")]
     public void Western_words_need_no_flag(string row) => Assert.True(FileEncoding.LooksWestern(row));
 
     [Theory]
@@ -51,6 +61,9 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     [InlineData("n,kg\n\"2,000\",1.5", "--decimal-mark point", """{"n":2000,"kg":1.5}""")]
     [InlineData("n;kg\n1;1.234\n1;0.5", "", """{"n":1,"kg":1.234} {"n":1,"kg":0.5}""")]
     [InlineData("n,kg\n1,1.234", "", """{"n":1,"kg":1.234}""")]
+    [InlineData("n;kg\n2.000;52.52", "--decimal-mark point", """{"n":2,"kg":52.52}""")]
+    [InlineData("n,kg\n2.000,1.250", "--decimal-mark comma", """{"n":2000,"kg":1250.0}""")]
+    [InlineData("n;kg\n2.0;2.000", "", """{"n":2,"kg":2.0}""")]
     public async Task Numbers_are_written_only_if_their_decimal_mark_is_sure(string sheet, string flag, string values)
     {
         string topic = await sluice.Cluster.NewTopicAsync();

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
 using Sluice.Inspection.Records.Search;
+using Sluice.Schemas;
 
 namespace Sluice.Inspection.Records.Files;
 
@@ -23,9 +24,9 @@ internal sealed partial class CsvNumbers(char? mark)
     /// <summary>Returns a number as JSON writes it. Any other cell stays as it is.</summary>
     /// <param name="cell">Its text, without spaces around it.</param>
     /// <param name="column">Its name.</param>
-    /// <param name="isTyped">False if the schema names no type, so that 3,5 may be a text.</param>
+    /// <param name="fit">What the schema takes. If it names no type, 3,5 may be a text.</param>
     /// <exception cref="DoubtfulGuessException">It has the other decimal mark.</exception>
-    public ReadOnlySpan<byte> Read(ReadOnlySpan<byte> cell, string column, bool isTyped)
+    public ReadOnlySpan<byte> Read(ReadOnlySpan<byte> cell, string column, TextFit fit)
     {
         if (cell.Length > MaxBytes || !cell.ContainsAny(Marks)) return cell;
         string text = Encoding.UTF8.GetString(cell);
@@ -34,8 +35,9 @@ internal sealed partial class CsvNumbers(char? mark)
         if (mark is null)
         {
             bool isJson = JsonNumber.TryRead(cell, out _);
-            if (isJson) Note(text, column, fitsComma);
-            return isJson || !isTyped ? cell : throw new DoubtfulGuessException($"The column \"{column}\" has {text}.\n{Advice}");
+            if (isJson) Note(text, column, fitsComma, fit);
+            if (isJson || fit == TextFit.Unknown) return cell;
+            throw new DoubtfulGuessException($"The column \"{column}\" has {text}.\n{Advice}");
         }
         if (mark == '.' ? fitsPoint : fitsComma)
         {
@@ -60,8 +62,12 @@ internal sealed partial class CsvNumbers(char? mark)
     [GeneratedRegex(@"\A-?(?:[0-9]+(?:,[0-9]+)?(?:[eE][-+]?[0-9]+)?|[1-9][0-9]{0,2}(?:[.' \xA0\u202F’][0-9]{3})+(?:,[0-9]+)?)\z")]
     private static partial Regex WithComma();
 
-    private void Note(string number, string column, bool mayBeThousands)
+    private void Note(string number, string column, bool mayBeThousands, TextFit fit)
     {
+        // The fractions of other columns, such as coordinates, don't explain three decimals in a whole number.
+        if (mayBeThousands && fit == TextFit.WholeNumber)
+            throw new DoubtfulGuessException($"The column \"{column}\" is for whole numbers, but has {number}.\n{Advice}");
+
         // Only with .000 could a field for whole numbers take it unnoticed.
         bool isLikelyFraction = IsSeparatedByCommas && !number.EndsWith(".000", StringComparison.Ordinal);
         if (!mayBeThousands || isLikelyFraction) _hasDecimalPoint = true;

@@ -179,7 +179,7 @@ internal sealed partial class CsvRecordReader(ImportForm form)
         ReadOnlyMemory<byte> cell = isGuarded ? SpreadsheetText.Unguard(Cell(name)) : Cell(name);
         bool isNull = cell.IsEmpty && (name == "key" ? details.Cell != "empty" : details.Cell == "null");
         if (isNull) return default;
-        if (name == "value" && form.HasNumberValues && !isGuarded) cell = _numbers.Read(cell.Span, name, isTyped: true).ToArray();
+        if (name == "value" && form.HasNumberValues && !isGuarded) cell = _numbers.Read(cell.Span, name, TextFit.Mixed).ToArray();
         if (details.Cell != "base64") return details with { Bytes = cell, Json = cell };
         try
         {
@@ -202,7 +202,7 @@ internal sealed partial class CsvRecordReader(ImportForm form)
                 if (_cells[i].IsEmpty && _fits[i] != TextFit.Text) continue;
                 json.WritePropertyName(_names[i]);
                 if (_fits[i] is TextFit.Text or TextFit.OptionalText) json.WriteStringValue(_cells[i].Span);
-                else WriteLiteral(json, _numbers.Read(_cells[i].Span.Trim((byte)' '), _names[i], isTyped: _fits[i] == TextFit.Mixed));
+                else WriteLiteral(json, _numbers.Read(_cells[i].Span.Trim((byte)' '), _names[i], _fits[i]));
             }
             json.WriteEndObject();
         }

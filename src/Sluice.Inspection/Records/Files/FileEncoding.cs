@@ -13,8 +13,12 @@ internal static partial class FileEncoding
     public const string Advice = "Save it as UTF-8, or name its encoding, such as --encoding cp949 (Korean), cp932 (Japanese), gbk or big5 "
         + "(Chinese), cp1250 (Central European), cp1251 (Cyrillic) or cp1252 (Western).";
 
-    /// <summary>What German, French, Spanish, Portuguese, Italian and the Nordic languages add to ASCII.</summary>
-    private static readonly string[] WesternAlphabets = ["äöüßé", "àâçéèêëîïôœùûü", "áéíñóúüºª", "áàâãçéêíóôõú", "àèéìòù", "åæøäöé", "µ"];
+    /// <summary>
+    /// What French, Spanish, Portuguese, Italian and the Nordic languages add to ASCII. The first has the letters that are the same in
+    /// Windows-1250, among them those of German and Dutch.
+    /// </summary>
+    private static readonly string[] WesternAlphabets =
+        ["áâäçéëíîóôöúüß", "àâçéèêëîïôœùûü", "áéíñóúüºª", "áàâãçéêíóôõú", "àèéìòù", "åæøäöé", "µ"];
 
     public static Encoding Western { get; } = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
 
@@ -64,7 +68,7 @@ internal static partial class FileEncoding
     private static bool IsWesternWord(string word)
     {
         char[] accented = [.. word.Where(static letter => !char.IsAscii(letter))];
-        if (accented.Length == word.Length) return word is "à" or "è" or "é" or "å" or "ø" or "º" or "ª";
+        if (accented.Length == word.Length) return word is [var only] && "àèéåøöóºªµ".Contains(only, StringComparison.Ordinal);
         return !ForeignSpelling().IsMatch(word) && Array.Exists(WesternAlphabets, alphabet => accented.All(alphabet.Contains));
     }
 
@@ -74,8 +78,19 @@ internal static partial class FileEncoding
     [GeneratedRegex(@"\p{L}+")]
     private static partial Regex Word();
 
-    /// <summary>Three accents in a row, and where Windows-1250 has ć, č, ě, ń, ő and ř.</summary>
-    [GeneratedRegex(@"[^a-z]{3}|iæ\z|\Aè[^r]|è[aeiouk]|ì.|ñ[^aeiouáéíóú]|ñ\z|õ(?!e)|ø[aei]")]
+    /// <summary>Three accents in a row, and Western letters where only those of Windows-1250 and 1257 can stand.</summary>
+    [GeneratedRegex("""
+        [^a-z]{3} | iæ\z | ì. | ñ[^aeiouáéíóú] | ñ\z | õ(?!e)
+        | \Aè(?!r|mes?\z|s\z) | è[aeiouk]           # Černý begins so, but also the end of 2ème
+        | (?:[aeiouydkptvz]|.b)ø(?!erne)[aei]       # Kateřina and Přerov, but not Høeg, Røed or Cookøerne
+        | (?<![gjlmnrs])ø[aei][bcdhjkmpstvz]        # Břeclav and Řehoř
+        | ..[ºª][a-rt-z] | \Aªt                     # Braşov and Ştefan
+        | ã(?![oei]|s?\z|zi)                        # Bălan
+        | [aeiouy]œ | œ[cmw] | [zkw]ê | ê[kwbd]     # Kraśnik and Częstochowa
+        | [aeoy]æ\z | [aej]è\z                      # Kovač
+        | (?<![ofrlbmsdjhpqg])û | î(?![tlnmcv])     # Szűcs and Rīga
+        | ç[bdgjklnprtvz]                           # Bērzs
+        """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex ForeignSpelling();
 
     [GeneratedRegex("""
