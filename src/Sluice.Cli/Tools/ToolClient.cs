@@ -28,6 +28,9 @@ internal static class ToolClient
         ClientProperties properties = new ClientProperties().AddFile(arguments.Value(fileFlag));
         string? servers = arguments.Value(BootstrapServer.Name);
         string? controllers = arguments.Value(BootstrapController.Name);
+        bool isDefault = servers is not null && !arguments.Has(BootstrapServer.Name);
+        if (isDefault && FindAddresses(properties) is { Length: > 0 } ofFile && !AddressList.Overlap(ofFile, servers!))
+            throw new CommandFailedException($"The file names {ofFile}, but the default is {servers}. Choose with --bootstrap-server.");
         if ((servers ?? controllers) is not null) properties.Remove("bootstrap.servers").Remove("bootstrap.controllers");
         return properties.Set("bootstrap.servers", servers).Set("bootstrap.controllers", controllers);
     }

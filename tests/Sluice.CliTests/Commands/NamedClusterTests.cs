@@ -1,4 +1,7 @@
 using Sluice.Cli.Support;
+using Sluice.Cli.Tools;
+using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Groups;
 using Sluice.CliTests.Schemas;
 using Xunit;
 
@@ -84,6 +87,24 @@ public sealed class NamedClusterTests : IClassFixture<SchemaCluster>, IDisposabl
         Assert.Contains("SLUICE_BROKERS", Run("topic create doubtful", exitCode: ExitCode.Usage).Error);
         Assert.Contains("SLUICE_BROKERS", Run("topic list").Error);
         Assert.DoesNotContain("SLUICE_BROKERS", Run("topic create doubtful --context current").Error);
+    }
+
+    [Fact]
+    public void A_misspelt_variable_is_noticed_beside_that_of_the_context()
+    {
+        (_variables["SLUICE_CONTEXT"], _variables["SLUICE_BOOTSTRAP"]) = ("current", Other);
+
+        Assert.Contains("SLUICE_BOOTSTRAP is set", Run("topic create beside", exitCode: ExitCode.Usage).Error);
+    }
+
+    [Fact]
+    public void The_default_address_of_a_tool_does_not_replace_that_of_its_file()
+    {
+        File.WriteAllText(_directory["client"], $"bootstrap.servers={Address}");
+        var arguments = new ToolArguments(ApplicationResetTool.Describe());
+        arguments.Add("command-config", _directory["client"]);
+
+        Assert.Contains("--bootstrap-server", Assert.Throws<CommandFailedException>(() => ToolClient.ReadProperties(arguments)).Message);
     }
 
     [Fact]

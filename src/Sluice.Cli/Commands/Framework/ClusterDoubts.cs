@@ -11,7 +11,8 @@ internal static class ClusterDoubts
     /// <summary>Slips for Sluice's variable, and those of other programs. Following them would redirect scripts that work today.</summary>
     private static readonly string[] UnreadVariables =
     [
-        "SLUICE_BOOTSTRAP_SERVERS", "SLUICE_BROKERS", "SLUICE_BROKER", "SLUICE_PROFILE", "RPK_BROKERS", "REDPANDA_BROKERS", "RPK_PROFILE",
+        "SLUICE_BOOTSTRAP_SERVERS", "SLUICE_BROKERS", "SLUICE_BROKER", "SLUICE_BOOTSTRAP", "SLUICE_PROFILE",
+        "RPK_BROKERS", "REDPANDA_BROKERS", "RPK_PROFILE",
         "KAFKA_BROKERS", "KAFKA_BOOTSTRAP_SERVERS", "KAFKA_BOOTSTRAP_SERVER", "BOOTSTRAP_SERVERS", "KCAT_CONFIG", "KAFKACAT_CONFIG",
     ];
 
@@ -53,7 +54,7 @@ internal static class ClusterDoubts
             if (AddressList.Overlap(ofContext, cluster.Address)) return null;
             return $"{ContextStore.Variable} names \"{context}\", but the cluster in use is {cluster.Describe()}.";
         }
-        if (!string.IsNullOrEmpty(context)) return null;
+        if (!string.IsNullOrEmpty(context) && !HasSlip(cluster, getVariable)) return null;
         string? unread = ListUnread(cluster, getVariable).FirstOrDefault();
         return unread is null
             ? null
