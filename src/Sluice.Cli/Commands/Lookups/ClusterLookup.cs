@@ -97,7 +97,7 @@ internal static class ClusterLookup
         if (Array.Find(chosen, static one => one.Leader is null) is { } offline)
         {
             string message = $"Partition {offline.Id} of the topic \"{topic.Name}\" has no leader.\n"
-                + $"Start its brokers ({string.Join(',', offline.Replicas)}), or choose other partitions with -p.";
+                + $"Start its brokers ({string.Join(',', offline.Replicas)}), or choose other partitions if the command has -p.";
             if (warn is null) throw new CommandFailedException(message) { Code = ExitCode.Unreachable };
             warn(message);
         }

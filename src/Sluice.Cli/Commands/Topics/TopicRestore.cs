@@ -63,6 +63,8 @@ internal sealed class TopicRestore : FriendlyCommand
         }
         await using KafkaClient client = await run.ConnectAsync();
         RestorableTopic[] all = await RestorableTopic.ListAsync(client.Admin);
+        if (all is [] && Array.Find(names, NamePattern.IsPattern) is { } pattern)
+            throw DeletedTopics.NotKept(await client.Admin.ListDeletedTopicsAsync(), pattern, id: null);
         if (run.Get(_all)) names = [.. all.Select(static topic => topic.Name).Distinct().Order(StringComparer.Ordinal)];
         else names = [.. names.SelectMany(word => Expand(word, all)).Distinct()];
         if (names.Length == 0) return await DeletedTopics.PrintAsync(run, client.Admin);
