@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using System.Text;
 
 namespace Sluice.Inspection;
 
@@ -9,6 +10,20 @@ namespace Sluice.Inspection;
 internal static class NamePattern
 {
     public static bool IsPattern(string word) => word.AsSpan().ContainsAny('*', '?');
+
+    /// <summary>Returns the only name that a word can stand for, such as <c>a*</c> for <c>a\*</c>, or null if it has a wildcard.</summary>
+    public static string? FindOnlyName(string word)
+    {
+        if (!IsPattern(word)) return word;
+        var name = new StringBuilder();
+        for (int i = 0; i < word.Length; i++)
+        {
+            if (word[i] is '*' or '?') return null;
+            if (word[i] == '\\' && i + 1 < word.Length) i++;
+            name.Append(word[i]);
+        }
+        return name.ToString();
+    }
 
     public static bool Matches(string word, string name) =>
         word == name || (IsPattern(word) && FileSystemName.MatchesSimpleExpression(word, name, ignoreCase: false));

@@ -66,6 +66,28 @@ public sealed class PatternTests(PatternTests.Shop shop) : IClassFixture<Pattern
     }
 
     [Fact]
+    public async Task A_word_with_escaped_wildcards_means_one_group_whether_that_exists_or_not()
+    {
+        await CommitAsync("gold", 0);
+
+        Run(@"group delete gol\* --yes", ExitCode.NotFound);
+        Run(@"group reset gol\* -t orders --to end --yes");
+        Assert.Equal(["gol*", "gold"], ReadColumn("group list gol*", "group"));
+        Run(@"group delete gol\* --yes");
+
+        Assert.Equal(["gold"], ReadColumn("group list gol*", "group"));
+        Run(@"group reset gol\* --undo --yes");
+    }
+
+    [Fact]
+    public void A_reset_creates_no_group_for_a_pattern_without_a_match()
+    {
+        Run("group reset nobody* -t orders --to end --yes", ExitCode.NotFound);
+
+        Assert.Empty(ReadColumn("group list nobody*", "group"));
+    }
+
+    [Fact]
     public async Task A_reset_moves_each_match_from_its_own_offset_and_gives_none_a_new_topic()
     {
         await CreateAsync("prices");

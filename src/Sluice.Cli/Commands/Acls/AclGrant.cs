@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection;
 
@@ -42,6 +43,7 @@ internal sealed class AclGrant : FriendlyCommand
         await AclEffects.WarnOfDenialsAsync(run, client.Admin, wanted);
         if (added.Length == 0) return run.Finish("These ACLs exist already.");
         string count = HumanText.FormatCount(added.Length, "ACL");
+        await new DryRunRights(run, client.Admin).CheckAlterClusterAsync();
         if (run.IsDryRun) return run.Finish($"Would create {count}.");
         if (_permission == AclPermissionType.Deny) run.Confirm($"This takes permissions from {added[0].Principal} at once.");
         int code = run.Report(await client.Admin.CreateAclsAsync(added));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 
 namespace Sluice.Cli.Commands.Acls;
@@ -33,6 +34,7 @@ internal sealed class AclRevoke : FriendlyCommand
         run.Print(AclText.ToTable(acls));
         await AclEffects.WarnOfOtherGrantsAsync(run, client.Admin, acls);
         string count = HumanText.FormatCount(acls.Length, "ACL");
+        await new DryRunRights(run, client.Admin).CheckAlterClusterAsync();
         if (run.IsDryRun) return run.Finish($"Would delete {count}.");
         run.Confirm($"This deletes {count} of {acls[0].Principal}.");
         int code = run.Report(await client.Admin.DeleteAclsAsync(acls.Select(AclFilter.Of)));

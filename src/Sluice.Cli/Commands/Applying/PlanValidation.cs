@@ -107,10 +107,7 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
             AddDenial(ofCluster, "To change ACLs or replicas, you need alter on the cluster.");
 
         Dictionary<string, Change.DeleteTopic> deletions = plan.Changes.OfType<Change.DeleteTopic>().ToDictionary(static one => one.Name);
-        if (deletions.Count == 0) return;
-
-        // Whoever has all operations on the cluster may delete any topic, which a topic's own operations don't show.
-        if (AclOperations.Of(AclResourceType.Cluster).Except(await admin.ListAuthorizedClusterOperationsAsync()).Count() == 1) return;
+        if (deletions.Count == 0 || await DryRunRights.MayDeleteAllTopicsAsync(admin)) return;
         foreach (TopicDescription topic in await admin.FindTopicsAsync(deletions.Keys))
         {
             if (topic.AuthorizedOperations?.Contains(AclOperation.Delete) == false)

@@ -13,7 +13,9 @@ internal sealed class GroupChoice(CommandRun run, IAdminClient admin, GroupScope
 {
     public const string Help = "The name of a group, or a pattern such as 'tmp-*'.";
 
-    private readonly HashSet<string> _named = [];
+    private const string EscapeAdvice = @"To always mean a name, write \* and \? for its * and ?.";
+
+    private readonly List<string> _named = [];
     private GroupCensus? _census;
     private bool _hasLeftOut;
 
@@ -26,32 +28,33 @@ internal sealed class GroupChoice(CommandRun run, IAdminClient admin, GroupScope
         List<GroupDescription> matches = [];
         foreach (string word in words)
         {
-            GroupDescription[]? found = await TryMatchAsync(word);
-            if (found is []) throw NoMatch(word);
-            if (found is null) _named.Add(word);
-            else matches.AddRange(found);
+            if (await TryNameAsync(word) is { } name) _named.Add(name);
+            else matches.AddRange(await MatchAsync(word));
         }
-        GroupDescription[] named = await admin.RequireGroupsAsync(words.Intersect(_named));
+        GroupDescription[] named = await admin.RequireGroupsAsync(_named.Distinct());
         return [.. named.Select(scope.Require).UnionBy(matches, static group => group.Id)];
     }
 
-    /// <summary>Returns the groups that a pattern matches, or null if the word is a name.</summary>
-    public async Task<GroupDescription[]?> TryMatchAsync(string word)
+    /// <summary>Returns the one name that a word stands for, or null if it is a pattern.</summary>
+    public async Task<string?> TryNameAsync(string word)
     {
-        if (!NamePattern.IsPattern(word)) return null;
-        if (await IsNameAsync(word))
-        {
-            string advice = word.Contains('*', StringComparison.Ordinal) ? " For the pattern, write ** in place of *." : "";
-            run.Say($"\"{word}\" is taken as a name, because a group is or was called so.{advice}");
-            return null;
-        }
+        if (!NamePattern.IsPattern(word) || !await IsNameAsync(word)) return NamePattern.FindOnlyName(word);
+        string advice = word.Contains('*', StringComparison.Ordinal) ? " For the pattern, write ** in place of *." : "";
+        run.Say($"\"{word}\" is taken as a name, because a group is or was called so.{advice}\n{EscapeAdvice}");
+        return word;
+    }
+
+    /// <summary>Fails if the pattern matches no group.</summary>
+    public async Task<GroupDescription[]> MatchAsync(string word)
+    {
         _census ??= await run.ListGroupsAsync(admin);
         var described = await admin.DescribeGroupsAsync(
             from listed in _census.Groups where scope.Includes(listed.Kind) && NamePattern.Matches(word, listed.Id) select listed.Id);
 
         // A group can expire at any time.
         var present = described.Where(static group => group.Error?.Code != ErrorCode.GroupIdNotFound).ToList();
-        HasPattern |= present.Count > 0;
+        if (present.Count == 0) throw NoMatch(word);
+        HasPattern = true;
         return [.. present.Select(static group => group.EnsureSuccess())];
     }
 
@@ -77,8 +80,8 @@ internal sealed class GroupChoice(CommandRun run, IAdminClient admin, GroupScope
     /// <summary>Turns success into <see cref="ExitCode.PartlyDone"/> if the command may not have reached all groups that match.</summary>
     public int Finish(int code) => code == ExitCode.Ok && (_hasLeftOut || _census?.Gap is not null) ? ExitCode.PartlyDone : code;
 
-    private CommandFailedException NoMatch(string pattern) =>
-        CommandFailedException.NotFound($"{PatternsArgument.DescribeNoMatch("group", pattern)}\n'{scope.Command} list' shows them.");
+    private CommandFailedException NoMatch(string pattern) => CommandFailedException.NotFound(
+        $"{PatternsArgument.DescribeNoMatch("group", pattern)}\n'{scope.Command} list' shows them. {EscapeAdvice}");
 
     private async Task<bool> IsNameAsync(string word)
     {
@@ -92,6 +95,6 @@ internal sealed class GroupChoice(CommandRun run, IAdminClient admin, GroupScope
         }
 
         // A command that has deleted the group "*" must not delete all others when it is repeated.
-        return await UndoHints.DescribeDeletedGroupAsync(admin, word) is not null;
+        return await UndoHints.FindGroupDeletionAsync(admin, word) is not null;
     }
 }

@@ -56,6 +56,7 @@ internal sealed class GroupCopyOffsets : FriendlyCommand
         OffsetMove[] moves = [.. offsets.Keys.Order().Select(one => new OffsetMove(one, current.GetValueOrDefault(one), offsets[one]))];
         GroupMoves[] plans = [new GroupMoves(name, isShare, moves)];
         if (target is not null) plans = await new StateReset(run, admin).KeepStateAsync(plans, run.Get(_topics) ?? []);
+        await new DryRunRights(run, admin).CheckResetAsync(target, moves);
         return await new ResetRun(run, admin).RunAsync(plans[0]);
     }
 

@@ -41,6 +41,7 @@ internal sealed class GroupDelete : FriendlyCommand
             ? $"{count} with all offsets"
             : string.Join(", and ", names.Select(static name => $"the group \"{name}\" with its offsets"));
         if (choice.HasPattern && (run.IsDryRun || !run.IsConfirmed)) run.Print(List(groups));
+        new DryRunRights(run, client.Admin).Check(AclOperation.Delete, groups);
         if (run.IsDryRun) return choice.Finish(run.Finish($"Would delete {loss}."));
         bool?[] recorded = await Task.WhenAll(groups.DistinctBy(static group => group.CoordinatorId)
             .Select(group => OffsetUndo.IsRecordedAsync(run.WithoutWaiting(client.Admin), group)));

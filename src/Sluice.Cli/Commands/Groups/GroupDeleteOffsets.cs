@@ -48,6 +48,7 @@ internal sealed class GroupDeleteOffsets : FriendlyCommand
         foreach (TopicPartitionOffset one in offsets) table.Add(one.Topic, one.Partition, one.Offset.Value);
         run.Print(table);
 
+        new DryRunRights(run, client.Admin).Check(AclOperation.Delete, group);
         if (run.IsDryRun) return run.Finish($"Would delete {Describe(offsets.Length)}.");
         await ConfirmAsync(run, client.Admin, group, Describe(offsets.Length));
         var results = await client.Admin.DeleteGroupOffsetsAsync(group.Id, offsets.Select(static one => one.TopicPartition));
@@ -65,6 +66,7 @@ internal sealed class GroupDeleteOffsets : FriendlyCommand
         string topic = run.Get(_topic)!;
         if (!(await admin.ListShareGroupOffsetsAsync(group.Id)).Any(one => one.Partition.Topic == topic)) throw NoOffsets(group);
         string loss = $"the offsets of the share group \"{group.Id}\" in the topic \"{topic}\"";
+        new DryRunRights(run, admin).Check(AclOperation.Delete, group);
         if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
         await ConfirmAsync(run, admin, group, loss);
         (await admin.DeleteShareGroupOffsetsAsync(group.Id, [topic]))[0].EnsureSuccess();

@@ -36,7 +36,7 @@ internal sealed class GroupLagCommand : FriendlyCommand
         string[] names = [.. run.Get(_groups).Distinct()];
         var choice = new GroupChoice(run, client.Admin, GroupScope.All);
         GroupCensus census = names is [] ? await run.ListGroupsAsync(client.Admin) : ToCensus(await choice.FindAsync(names));
-        if (choice.HasPattern) names = [.. census.Groups.Select(static group => group.Id)];
+        if (names is not []) names = [.. census.Groups.Select(static group => group.Id)];
 
         // The lag is the result here, so a broker that has just failed is waited for. A partition without a leader may stay so for hours.
         IAdminClient admin = client.Admin.WithPatience(Timeout.InfiniteTimeSpan);

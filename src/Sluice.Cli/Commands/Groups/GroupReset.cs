@@ -81,10 +81,10 @@ internal sealed class GroupReset : FriendlyCommand
         await using KafkaClient client = await run.ConnectAsync();
         IAdminClient admin = client.Admin;
         var choice = new GroupChoice(run, admin, _scope);
-        GroupDescription[] groups = await FindGroupsAsync(run, admin, choice);
+        (string word, GroupDescription[] groups) = await FindGroupsAsync(run, admin, choice);
         if (deletesState && choice.HasPattern)
             throw CommandFailedException.Usage("--state deletes topics, so it takes the name of one group, and no pattern.");
-        GroupMoves[] plans = await PlanAsync(run, admin, to, choice, groups);
+        GroupMoves[] plans = await PlanAsync(run, admin, to, choice, word, groups);
         var state = new StateReset(run, admin);
         if (deletesState) return await state.StartOverAsync(plans[0]);
         string advice = choice.HasPattern ? "" : " Add --state to delete it and start over.";
@@ -93,16 +93,15 @@ internal sealed class GroupReset : FriendlyCommand
         return choice.Finish(await (choice.HasPattern ? reset.RunAsync(plans) : reset.RunAsync(plans[0])));
     }
 
-    /// <summary>Returns none for a new group. With a topic, that can get its first offsets before any consumer has joined it.</summary>
-    private async Task<GroupDescription[]> FindGroupsAsync(CommandRun run, IAdminClient admin, GroupChoice choice)
+    /// <summary>Returns only the name of a new group. With a topic, that can get offsets before any consumer has joined it.</summary>
+    private async Task<(string Word, GroupDescription[] Groups)> FindGroupsAsync(CommandRun run, IAdminClient admin, GroupChoice choice)
     {
-        string name = run.Get(_group);
-        if (run.Get(_topics) is not [_, ..]) return await choice.FindAsync(name);
-        if (await choice.TryMatchAsync(name) is [_, ..] matches) return matches;
-        if (await _scope.TryFindAsync(admin, name) is { } group) return [group];
-        if (NamePattern.IsPattern(name)) run.Warn($"\"{name}\" is the name of a new group here, and no pattern.");
+        string word = run.Get(_group);
+        if (run.Get(_topics) is not [_, ..]) return (word, await choice.FindAsync(word));
+        if (await choice.TryNameAsync(word) is not { } name) return (word, await choice.MatchAsync(word));
+        if (await _scope.TryFindAsync(admin, name) is { } group) return (name, [group]);
         run.Warn($"There is no group \"{name}\" yet. A reset creates it.{await ExplainAbsenceAsync(admin, name)}");
-        return [];
+        return (name, []);
     }
 
     private static async Task<string> ExplainAbsenceAsync(IAdminClient admin, string name) =>
@@ -121,7 +120,9 @@ internal sealed class GroupReset : FriendlyCommand
         InputText.AllowOne((_undo.Name, true), (_to.Name, run.Get(_to) is not null), (_shift.Name, run.Get(_shift) is not null));
         (string[] topics, int[] numbers) = (run.Get(_topics) ?? [], _partitions.Read(run));
         await using KafkaClient client = await run.ConnectAsync();
-        return await new ResetUndo(run, client.Admin, _scope, run.Get(_group)).RunAsync(run.Get(_entry), IsChosen);
+        string word = run.Get(_group);
+        string name = await new GroupChoice(run, client.Admin, _scope).TryNameAsync(word) ?? word;
+        return await new ResetUndo(run, client.Admin, _scope, name).RunAsync(run.Get(_entry), IsChosen);
 
         bool IsChosen(TopicPartition partition) =>
             NamePattern.Admits(topics, partition.Topic) && (numbers is [] || numbers.Contains(partition.Partition));
@@ -129,9 +130,8 @@ internal sealed class GroupReset : FriendlyCommand
 
     /// <summary>Asks for each topic once, however many groups read it.</summary>
     private async Task<GroupMoves[]> PlanAsync(
-        CommandRun run, IAdminClient admin, Position to, GroupChoice choice, GroupDescription[] groups)
+        CommandRun run, IAdminClient admin, Position to, GroupChoice choice, string word, GroupDescription[] groups)
     {
-        string word = run.Get(_group);
         int[] numbers = _partitions.Read(run);
         HashSet<string> named = [.. (await admin.ChooseTopicsAsync(run.Get(_topics) ?? [])).Select(static topic => topic.Name)];
         var committed = await GroupOffsets.ReadAsync(admin, groups);
@@ -142,6 +142,9 @@ internal sealed class GroupReset : FriendlyCommand
             : [.. stopped.Select(static group => (group.Id, group.Kind == GroupKind.Share))];
 
         TopicDescription[] topics = await admin.FindTopicsAsync(chosen.SelectMany(group => ListTopics(group.Name)).Distinct());
+        var rights = new DryRunRights(run, admin);
+        rights.Check(AclOperation.Read, stopped);
+        rights.Check(AclOperation.Read, topics);
         TopicPartition[] partitions = [.. topics.SelectMany(topic => topic.SelectPartitions(numbers))];
         OffsetTarget target = run.Get(_shift) is { } shift ? OffsetTarget.Shift(shift) : to.ToTarget();
         LeaderOffsets leaders = await LeaderOffsets.ReadAsync(admin, partitions, target);

@@ -32,6 +32,7 @@ internal sealed class ResetUndo(CommandRun run, IAdminClient admin, GroupScope s
         if (plan.Removals.Count > 0) effects.Add($"have no offset in {UndoRules.Name(plan.Removals)}");
         string effect = string.Join(" and ", effects);
         if (effects is []) return Finish(plan, $"The group \"{name}\" has nothing to restore, so nothing was changed.");
+        await new DryRunRights(run, admin).CheckResetAsync(group, moves);
         if (run.IsDryRun) return run.Finish($"The group \"{name}\" would {effect}. Nothing was changed.");
         run.Confirm($"After the undo, the group \"{name}\" will {effect}.");
         int code = run.Report(await undo.ApplyAsync(plan));

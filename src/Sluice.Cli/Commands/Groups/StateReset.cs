@@ -49,6 +49,7 @@ internal sealed class StateReset(CommandRun run, IAdminClient admin)
         string deletion = topics.Own is []
             ? "It has no internal topics to delete."
             : $"Its state goes with the topics {string.Join(", ", topics.Own)}. Its outputs keep their records.";
+        if (run.IsDryRun) await new DryRunRights(run, admin).CheckDeletionAsync(await admin.FindTopicsAsync(topics.Own));
         if (run.IsDryRun) return run.Finish($"The group \"{name}\" would {moves}. {deletion} Nothing was changed.");
         run.Confirm($"After the reset, the group \"{name}\" will {moves}. {deletion}");
 

@@ -45,13 +45,19 @@ internal static class UndoHints
     /// <summary>Says who has deleted a group and how its offsets come back, or returns null if the audit log has none.</summary>
     public static async Task<string?> DescribeDeletedGroupAsync(IAdminClient admin, string name)
     {
+        if (await FindGroupDeletionAsync(admin, name) is not { } deletion) return null;
+        if (OffsetEntry.Read(deletion, static _ => true) is null) return null;
+        return HumanText.Escape($"{deletion.User} deleted it at {UnitText.FormatTime(deletion.Time)}.")
+            + $"\nTo get it back with its offsets: {NameGroupUndo(name)}";
+    }
+
+    /// <summary>Returns the last deletion of a group, with or without offsets, or null if the audit log tells of none.</summary>
+    public static async Task<AuditEntry?> FindGroupDeletionAsync(IAdminClient admin, string name)
+    {
         try
         {
             var filter = new AuditFilter { Resource = name, Action = AuditActions.GroupDelete, Limit = 1 };
-            if (await admin.WithPatience(Patience).DescribeAuditLogAsync(filter) is not { Entries: [var deletion] }) return null;
-            if (OffsetEntry.Read(deletion, static _ => true) is null) return null;
-            return HumanText.Escape($"{deletion.User} deleted it at {UnitText.FormatTime(deletion.Time)}.")
-                + $"\nTo get it back with its offsets: {NameGroupUndo(name)}";
+            return await admin.WithPatience(Patience).DescribeAuditLogAsync(filter) is { Entries: [var deletion] } ? deletion : null;
         }
         catch (KafkaException)
         {

@@ -44,6 +44,7 @@ internal sealed class TopicDelete : FriendlyCommand
             string loss = run.Get(_topics).Any(NamePattern.IsPattern)
                 ? ShowMatches(run, topics, contents)
                 : string.Join(", and ", topics.Select(topic => Describe(topic, contents)));
+            await new DryRunRights(run, client.Admin).CheckDeletionAsync(topics);
             if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
             string undo = await DeletedTopics.TryListAsync(client.Admin) is { NotKeptReason: null } list
                 ? $"It can be undone for {HumanText.FormatDuration(list.Retention)}, while the disks have room."

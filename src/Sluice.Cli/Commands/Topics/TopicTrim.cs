@@ -62,6 +62,7 @@ internal sealed class TopicTrim : FriendlyCommand
         if (cuts.Count == 0) return run.Finish("There are no records before this position, so nothing was deleted.");
         if (!topic.IsInternal && await client.Admin.FindCleanupPolicyAsync(topic.Name) == "compact")
             throw new CommandFailedException("A topic that is only compacted can't be trimmed.\nAdd delete to its cleanup.policy first.");
+        new DryRunRights(run, client.Admin).Check(AclOperation.Delete, topic);
         if (run.IsDryRun) return run.Finish($"Would delete {Describe(cuts.Keys)}.");
         run.Confirm($"This deletes {Describe(cuts.Keys)}. It cannot be undone.", topic.Name);
 

@@ -28,6 +28,7 @@ internal sealed class UserDelete : FriendlyCommand
         if (stored.Count == 0) throw await UserCommands.ExplainUnknownAsync(client.Admin, user);
         string effect = await DescribeEffectAsync(run, client.Admin);
         if (run.Cluster!.FindUser() == user) run.Warn($"You are logged in as \"{user}\". Only another administrator can create it again.");
+        await new DryRunRights(run, client.Admin).CheckAlterClusterAsync();
         if (run.IsDryRun) return run.Finish($"Would delete the user \"{user}\". {effect}");
         run.Confirm($"This deletes the user \"{user}\". Applications can't log in with its password any more. {effect}");
         foreach (ScramCredential one in stored) await client.Admin.DeleteScramCredentialAsync(user, one.Mechanism);

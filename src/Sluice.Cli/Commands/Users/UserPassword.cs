@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
@@ -58,6 +59,7 @@ internal sealed class UserPassword : FriendlyCommand
         string subject = $"the {(_isNew ? "user" : "password of")} \"{user}\" for "
             + string.Join(" and ", wanted.Select(static one => ScramNames.Format(one.Mechanism)));
         ClusterFolder? folder = _isNew ? null : _folder.FindFor(run, (await client.Admin.DescribeClusterAsync()).Id);
+        await new DryRunRights(run, client.Admin).CheckAlterClusterAsync();
         if (run.IsDryRun) return run.Finish($"Would {(_isNew ? "create" : "change")} {subject}.");
         string password = ReadPassword(run.Terminal);
 
