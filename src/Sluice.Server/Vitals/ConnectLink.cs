@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Server.Network;
@@ -39,6 +40,7 @@ internal sealed class ConnectLink(LinkTarget target, ITransport transport, Lane 
         (_ticksSinceProbe, _isUnanswered) = (0, true);
         if (_addresses.Count == 0) _addresses = transport.FindAddresses(Target.Host);
         if (_addresses.Count == 0) return;
+        Check.That(_socket is null); // An earlier one would stay open, and its events would count for this probe.
         _socket = transport.Connect(_addresses[_failures % _addresses.Count], Target.Port);
         _socket.Register(lane.Poller, this);
     }

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Metadata.Health;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Runtime;
@@ -18,6 +19,7 @@ internal sealed class DiskMeter(IoWatch watch)
         foreach (Disk disk in _disks) disk.BeginTick();
         IReadOnlyList<IoSlot> slots = watch.Slots;
         while (_slots.Count < slots.Count) _slots.Add(new SlotState());
+        Check.That(_slots.Count == slots.Count); // States belong to slots by their index, so no slot may ever be removed.
         for (int i = 0; i < slots.Count; i++)
         {
             if (slots[i].Directory is { } directory) Measure(slots[i], _slots[i], DiskOf(directory));

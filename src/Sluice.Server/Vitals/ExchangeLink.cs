@@ -94,6 +94,7 @@ internal sealed class ExchangeLink(
 
     public override void Measure()
     {
+        Check.That(IsAbsent || !HasEnded); // An ended peer prolongs the lease, which one that may be running must not.
         if (_ticksSinceSent < int.MaxValue) _ticksSinceSent++;
         if (IsUnsupported) return;
         if (!_wasAnsweredInTick) OnSilentTick();
@@ -122,6 +123,7 @@ internal sealed class ExchangeLink(
     /// <summary>The node serves from metadata up to this offset. So the peer had nothing newer when it gave a lower one.</summary>
     public void OnApplied(long offset)
     {
+        Check.That(_oldestUnapplied.HasValue == _latest.HasValue); // Otherwise the node could lack metadata, and not count as behind.
         if (_oldestUnapplied is { } oldest && oldest.Offset <= offset)
         {
             (_confirmedAt, BehindTicks) = (oldest.SentAt, 0);
