@@ -75,6 +75,28 @@ public sealed class RestoredLogTests : IDisposable
         Assert.Equal(ranges, string.Concat(update.StateBatches.Select(range => $"{range.FirstOffset}-{range.LastOffset}")));
     }
 
+    [Fact]
+    public void What_a_deleted_share_group_has_left_does_not_replace_a_consumer_group_with_its_id()
+    {
+        var left = new SavedShare("g", Orders.ToString(), 0, 0, -1, []);
+        SavedLog log = Save("a") with { Shares = [left], Offsets = [new("g", "orders", null, 0, 1, "")] };
+
+        Assert.Empty(new ShareRestore(Plan(log), 0).ListRecords(new(ShareStates, 0)));
+    }
+
+    /// <summary>With the same id, one's records would be dropped as repeats of the other's.</summary>
+    [Fact]
+    public void New_producers_get_no_id_that_the_lost_cluster_may_have_given_out_after_the_backup() =>
+        Assert.InRange(ListMetadata<ProducerIdsRecord>().Single().NextProducerId, 1_000_000_000, long.MaxValue);
+
+    [Fact]
+    public void A_follower_is_not_in_sync_before_it_has_shown_its_records()
+    {
+        PartitionRecord partition = ListMetadata<PartitionRecord>().First();
+
+        Assert.Equal((2, partition.Leader), (partition.Replicas.Count, Assert.Single(partition.Isr)));
+    }
+
     public void Dispose()
     {
         _directory.Dispose();
@@ -86,7 +108,7 @@ public sealed class RestoredLogTests : IDisposable
     private static MetadataRecord[] Describe(string topic, Uuid id) =>
     [
         MetadataRecord.V0(new TopicRecord { Name = topic, TopicId = id }),
-        MetadataRecord.V0(new PartitionRecord { TopicId = id, PartitionId = 0, Replicas = [1], Isr = [1], Leader = 1, LeaderEpoch = 0 }),
+        MetadataRecord.V0(new PartitionRecord { TopicId = id, PartitionId = 0, Replicas = [1, 2], Isr = [1], Leader = 1, LeaderEpoch = 0 }),
     ];
 
     private Chunk Store(byte[] bytes, long end) => Folder.Finish(Folder.Append(null, bytes), end);
@@ -103,8 +125,11 @@ public sealed class RestoredLogTests : IDisposable
     {
         var content = new SnapshotContent(0, null, [.. Describe("orders", Orders), .. Describe(ShareStates, new(9, 9))]);
         Chunk metadata = Store([.. SnapshotFormat.Write(content, 0, 0).SelectMany(batch => batch)], 0);
-        return new RestorePlan(Folder, new Manifest("a", DateTimeOffset.UnixEpoch, metadata, [log], null), [1]);
+        return new RestorePlan(Folder, new Manifest("a", DateTimeOffset.UnixEpoch, metadata, [log], null), [1, 2]);
     }
+
+    private IEnumerable<T> ListMetadata<T>() =>
+        Plan(Save("a")).CreateMetadata(keepsOldRecords: false).Select(record => record.Message).OfType<T>();
 
     private byte[] Restore(SavedLog log)
     {

@@ -10,8 +10,9 @@ internal sealed class PlayedMirror
     public PlayedMirror(string source = "", string target = "", bool appends = false, bool endsWhenCaughtUp = true)
     {
         (Source.Log, Target.Log) = (new(source), new(target));
-        var report = new MirrorReport(Stub.Of<IReporter>((_, arguments) =>
+        var report = new MirrorReport(Stub.Of<IReporter>((call, arguments) =>
         {
+            if (call == nameof(IReporter.WaitFor)) return null;
             Said.Add((arguments[0] as Exception)?.Message ?? $"{arguments[0]}");
             return 0;
         }));

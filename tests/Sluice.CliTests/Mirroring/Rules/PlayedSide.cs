@@ -29,6 +29,14 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
 
     public Action<FetchResponsePartition>? OnFetched { get; set; }
 
+    public Action? OnConfiguring { get; set; }
+
+    public Action? OnCommitting { get; set; }
+
+    public string Policy { get; set; } = "compact";
+
+    public GroupKind GroupKind { get; set; } = GroupKind.Consumer;
+
     /// <summary>What the only group has committed for t-0.</summary>
     public TopicPartitionOffset? Position { get; set; }
 
@@ -49,13 +57,19 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
     {
         nameof(IAdminClient.DescribeAllTopicsAsync) => Stub.List(Describe("t"), Describe(MirrorNotes.Topic)),
         nameof(IAdminClient.DescribeClusterAsync) => Task.FromResult(new ClusterDescription(id, 1, [new(1, "", 0, null, false)])),
-        nameof(IAdminClient.ListGroupsAsync) => Stub.List(new GroupListing("g", GroupKind.Consumer, GroupState, "consumer")),
+        nameof(IAdminClient.ListGroupsAsync) => Stub.List(new GroupListing("g", GroupKind, GroupState, "consumer")),
         nameof(IAdminClient.DescribeGroupsAsync) => Stub.List<AdminResult<string, GroupDescription>>(),
-        nameof(IAdminClient.ListOffsetsOfShareGroupsAsync) => Stub.List<AdminResult<string, IReadOnlyList<ShareGroupOffset>>>(),
+        nameof(IAdminClient.ListOffsetsOfShareGroupsAsync) => Stub.List(((IEnumerable<string>)arguments[0]!).Select(ReadStart)),
         nameof(IAdminClient.ListOffsetsOfGroupsAsync) => Stub.List(((IEnumerable<string>)arguments[0]!).Select(ReadPosition)),
-        nameof(IAdminClient.AlterGroupOffsetsAsync) => Stub.List(Commit(Assert.Single((IEnumerable<TopicPartitionOffset>)arguments[1]!))),
+        nameof(IAdminClient.AlterGroupOffsetsAsync) => Stub.List(Commit(GroupKind.Consumer, arguments[1]!)),
+        nameof(IAdminClient.AlterShareGroupOffsetsAsync) => Stub.List(Commit(GroupKind.Share, arguments[1]!)),
+        nameof(IAdminClient.AlterConfigAsync) => ConfigureAsync(Assert.Single((IEnumerable<ConfigChange>)arguments[1]!)),
         _ => Stub.List(new AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>(
-            ConfigTarget.Topic("t"), new Dictionary<string, ConfigValue> { ["cleanup.policy"] = new("compact", default) })),
+            ConfigTarget.Topic("t"),
+            new Dictionary<string, ConfigValue>
+            {
+                ["cleanup.policy"] = new(Policy, default), ["max.message.bytes"] = new("999", default),
+            })),
     });
 
     protected override NodeLink Link(BrokerDescription broker) => new PlayedLink(this);
@@ -65,8 +79,25 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
     private AdminResult<string, IReadOnlyList<TopicPartitionOffset>> ReadPosition(string group) =>
         new(group, Position is { } position ? [position] : [], ReadError);
 
-    private AdminResult<TopicPartition> Commit(TopicPartitionOffset position)
+    /// <summary>Each start of a share group has its own coordinator, and so its own error.</summary>
+    private AdminResult<string, IReadOnlyList<ShareGroupOffset>> ReadStart(string group)
     {
+        Offset start = ReadError is null && Position is { } position ? position.Offset : Offset.Unset;
+        return new(group, [new(new("t", 0), start, null) { Error = ReadError }]);
+    }
+
+    private Task ConfigureAsync(ConfigChange change)
+    {
+        OnConfiguring?.Invoke();
+        Policy = change.Value!;
+        return Task.CompletedTask;
+    }
+
+    private AdminResult<TopicPartition> Commit(GroupKind kind, object positions)
+    {
+        Assert.Equal(GroupKind, kind);
+        OnCommitting?.Invoke();
+        TopicPartitionOffset position = Assert.Single((IEnumerable<TopicPartitionOffset>)positions);
         if (CommitError is null) Position = position;
         return new(position.TopicPartition, CommitError);
     }
@@ -96,6 +127,10 @@ internal sealed class PlayedSide(string id) : MirrorSide(null!, "played side")
                 {
                     Topics = [new() { ErrorCode = (short)MetadataError, Partitions = [new() { LeaderId = leader, LeaderEpoch = epoch }] }],
                 };
+            case ProduceRequest { Acks: CopiedBatches.Acks, TopicData: [{ Name: MirrorNotes.Topic }] }:
+                // So the mirror asks whether a side takes copies with their offsets. Apache Kafka gives this answer.
+                var refusal = new ProduceResponsePartitionResponse { ErrorCode = (short)ErrorCode.InvalidRequiredAcks };
+                return new ProduceResponse { Responses = [new() { Name = MirrorNotes.Topic, PartitionResponses = [refusal] }] };
             default:
                 return Produce((ProduceRequest)request);
         }

@@ -26,6 +26,15 @@ public sealed class PositionTests
     }
 
     [Fact]
+    public async Task The_start_of_a_share_group_is_translated_like_a_committed_offset()
+    {
+        (_mirror, _map) = (new("a.b.cd", "abcd"), PlayedMirror.Parse("0:0 6:4"));
+        _mirror.Source.GroupKind = _mirror.Target.GroupKind = GroupKind.Share;
+
+        Assert.Equal((true, 2), (await CopyAsync(4), Copied));
+    }
+
+    [Fact]
     public async Task Records_that_were_counted_still_count_after_their_deletion()
     {
         (_mirror, _map) = (new("a.b.cd", "abcd"), PlayedMirror.Parse("0:0 6:4"));
@@ -86,10 +95,12 @@ public sealed class PositionTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_position_that_cannot_be_read_does_not_count_as_missing(bool isOnSource)
+    [InlineData(true, GroupKind.Consumer)]
+    [InlineData(false, GroupKind.Consumer)]
+    [InlineData(false, GroupKind.Share)]
+    public async Task A_position_that_cannot_be_read_does_not_count_as_missing(bool isOnSource, GroupKind kind)
     {
+        _mirror.Source.GroupKind = _mirror.Target.GroupKind = kind;
         (isOnSource ? _mirror.Source : _mirror.Target).ReadError = Loading();
 
         Assert.Equal((false, null), (await CopyAsync(2), Copied));

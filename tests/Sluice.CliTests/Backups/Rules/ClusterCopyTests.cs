@@ -1,0 +1,121 @@
+using Sluice.Cli.Engines;
+using Sluice.Cli.Engines.Backups;
+using Sluice.CliTests.Mirroring.Rules;
+using Sluice.Protocol.Records;
+using Xunit;
+
+namespace Sluice.CliTests.Backups.Rules;
+
+/// <summary>What a backup saves of a cluster that changes meanwhile.</summary>
+public sealed class ClusterCopyTests
+{
+    [Fact]
+    public async Task A_transaction_that_is_decided_behind_the_cut_is_committed_in_no_partition()
+    {
+        using PlayedCluster cluster = BeginTransaction();
+        cluster.OnDescribed = times =>
+        {
+            if (times == 2) Commit(cluster.Logs[0]);
+        };
+
+        Assert.Equal(["late", "open"], ListOutcomes(await cluster.BackUpAsync()));
+    }
+
+    [Fact]
+    public async Task A_transaction_that_was_decided_before_the_cut_is_saved_with_all_its_markers()
+    {
+        using PlayedCluster cluster = BeginTransaction();
+        cluster.Producer = cluster.Producer with { State = TransactionalIdState.PrepareCommit, ProducerEpoch = 1 };
+        Commit(cluster.Logs[0]);
+        cluster.OnDescribed = times =>
+        {
+            if (times != 4) return;
+            Commit(cluster.Logs[1]);
+            cluster.Producer = cluster.Producer with { State = TransactionalIdState.CompleteCommit };
+        };
+
+        Assert.Equal(["committed", "committed"], ListOutcomes(await cluster.BackUpAsync()));
+    }
+
+    [Fact]
+    public async Task No_record_is_saved_without_its_schema()
+    {
+        using var cluster = new PlayedCluster("");
+        cluster.OnListing = () =>
+        {
+            cluster.Schemas.Append(TextLog.Batch("s", new()));
+            cluster.Logs[0].Append(TextLog.Batch("a", new()));
+        };
+
+        Manifest backup = await cluster.BackUpAsync();
+
+        Assert.Equal([cluster.Schemas.End, cluster.Logs[0].End], backup.Logs.Select(log => log.End));
+    }
+
+    [Fact]
+    public async Task A_partition_that_is_added_during_the_cut_is_saved_with_its_records()
+    {
+        using var cluster = new PlayedCluster("a");
+        cluster.OnDescribed = times =>
+        {
+            if (times == 1) cluster.AddPartition("xy");
+        };
+
+        Manifest backup = await cluster.BackUpAsync();
+
+        Assert.Equal([1, 2], PlayedCluster.FindLogs(backup).Select(log => log.End));
+        Assert.Null(backup.Doubt);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_partition_without_a_leader_stays_as_in_the_last_backup_unless_its_chunks_are_gone(bool areGone)
+    {
+        using var cluster = new PlayedCluster("a", "xy");
+        Manifest last = await cluster.BackUpAsync();
+        cluster.Leader = -1;
+        if (areGone) cluster.Files.Content.Clear();
+
+        Manifest backup = await cluster.BackUpAsync(last);
+
+        Assert.Equal(areGone ? [2] : [1, 2], PlayedCluster.FindLogs(backup).Select(log => log.End));
+        Assert.Matches("lacks the newest records of t-0,", backup.Doubt);
+    }
+
+    /// <summary>The log ends at offset 3, and the leader returns nothing for offset 1.</summary>
+    [Theory]
+    [InlineData(false, 3, true)]
+    [InlineData(true, 3, false)]
+    [InlineData(false, 2, false)]
+    public async Task An_end_counts_as_compacted_only_if_its_last_offset_is_visible_and_empty(bool hasLast, long highWatermark, bool passes)
+    {
+        using var cluster = new PlayedCluster("abc");
+        cluster.OnFetched = (offset, fetched) =>
+        {
+            fetched.HighWatermark = highWatermark;
+            if (offset == 1 || (offset == 2 && !hasLast)) fetched.Records = [];
+        };
+
+        Exception? failure = await Record.ExceptionAsync(cluster.CatchUpAsync);
+
+        Assert.Equal(passes ? null : typeof(ClusterChangedException), failure?.GetType());
+    }
+
+    private static PlayedCluster BeginTransaction()
+    {
+        var cluster = new PlayedCluster("", "");
+        cluster.Logs.ForEach(log => log.Append(TextLog.Batch("a", new() { ProducerId = 1, ProducerEpoch = 0, IsTransactional = true })));
+        return cluster;
+    }
+
+    private static void Commit(TextLog log) => log.Append(ControlRecord.BuildMarker(1, 1, isCommit: true, 0, 0));
+
+    private static IEnumerable<string> ListOutcomes(Manifest backup) => PlayedCluster.FindLogs(backup).Select(log => log switch
+    {
+        { Open.Count: > 0 } => "open",
+        { LateCommits.Count: > 0 } => "late",
+        { End: 2 } => "committed",
+        _ => "missing",
+    });
+}

@@ -1,0 +1,150 @@
+using Sluice.Cli.Engines.Backups;
+using Sluice.CliTests.Mirroring.Rules;
+using Sluice.Metadata.Records;
+using Sluice.Metadata.Snapshots;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Tests.Client.Consuming.Groups;
+
+namespace Sluice.CliTests.Backups.Rules;
+
+/// <summary>Answers a backup's requests about the schemas, the topic t and the producer 1. Tests change them between requests.</summary>
+internal sealed class PlayedCluster : IDisposable
+{
+    private const string Id = "played";
+
+    private readonly FakeBroker _broker = new();
+    private readonly KafkaClient _client;
+    private int _descriptions;
+
+    public PlayedCluster(params string[] logs)
+    {
+        foreach (string log in logs) AddPartition(log);
+        _broker.Limit(ApiKey.Fetch, 13);
+        _broker.On<FetchRequest>(ApiKey.Fetch, request => new FetchResponse { Responses = request.Topics.ConvertAll(Fetch) });
+        _broker.On<ListOffsetsRequest>(ApiKey.ListOffsets, request =>
+            new ListOffsetsResponse { Topics = [.. request.Topics.OrderBy(topic => topic.Name == "t").Select(ListOffsets)] });
+        _broker.On<DescribeConfigsRequest>(ApiKey.DescribeConfigs, request => new DescribeConfigsResponse
+        {
+            Results = request.Resources.ConvertAll(one => new DescribeConfigsResponseResult
+            {
+                ResourceType = one.ResourceType,
+                ResourceName = one.ResourceName,
+                Configs = [new() { Name = "cleanup.policy", Value = "compact" }],
+            }),
+        });
+        _broker.On<DescribeClusterRequest>(ApiKey.DescribeCluster, _ => new DescribeClusterResponse
+        {
+            ClusterId = Id,
+            Brokers = [new() { BrokerId = 1, Host = "broker", Port = 1 }],
+            Metadata = [.. SnapshotFormat.Write(new SnapshotContent(0, null, [.. ListMetadata()]), 0, 0).SelectMany(batch => batch)],
+            MetadataEndOffset = 1,
+        });
+        _client = new KafkaClient(new ClientConfig { BootstrapServers = "broker:1" }, new() { Dial = _broker.DialAsync });
+    }
+
+    public MemoryFiles Files { get; } = new();
+
+    public TextLog Schemas { get; } = new("");
+
+    public List<TextLog> Logs { get; } = [];
+
+    /// <summary>The leader of t-0.</summary>
+    public int Leader { get; set; } = 1;
+
+    public TransactionDescription Producer { get; set; } = new("p", 1, 1, TransactionalIdState.Ongoing);
+
+    /// <summary>Runs after the producer was described, and gets the count. The cut lies between the first and the second time.</summary>
+    public Action<int>? OnDescribed { get; set; }
+
+    /// <summary>Runs before the offsets of t are read, and after those of the schemas in the same request.</summary>
+    public Action? OnListing { get; set; }
+
+    /// <summary>Gets the offset and the response of each fetch.</summary>
+    public Action<long, FetchResponsePartition>? OnFetched { get; set; }
+
+    private MetadataCopy Metadata => new(Admin, _client, Id, null) { Brokers = new(_client, Id) };
+
+    private IAdminClient Admin => Stub.Of<IAdminClient>((call, _) => call switch
+    {
+        nameof(IAdminClient.WithSilenceLimit) => _client.Admin,
+        nameof(IAdminClient.DescribeClusterAsync) => _client.Admin.DescribeClusterAsync(),
+        nameof(IAdminClient.DescribeMetadataQuorumAsync) => Task.FromResult(new MetadataQuorum(1, 0, 1, [], [])),
+        nameof(IAdminClient.ListTransactionsAsync) => Stub.List(new TransactionListing("p", 1, 1, Producer.State)),
+        nameof(IAdminClient.DescribeTransactionsAsync) => Stub.List(DescribeProducer()),
+        _ => throw new NotSupportedException(call),
+    });
+
+    /// <summary>Returns the saved partitions of t.</summary>
+    public static SavedLog[] FindLogs(Manifest backup) =>
+        [.. backup.Logs.Where(log => log.TopicId == FakeBroker.IdOf(0).ToString()).OrderBy(log => log.Partition)];
+
+    public void AddPartition(string log)
+    {
+        Logs.Add(new(log));
+        _broker.Topics = [("t", Logs.Count), ("_schemas", 1)];
+    }
+
+    /// <summary>Makes one pass, and doesn't try again.</summary>
+    public async Task CatchUpAsync() => await new LogCopies(_client, new(Files), null).CatchUpAsync(await Metadata.ReadAsync());
+
+    public Task<Manifest> BackUpAsync(Manifest? previous = null)
+    {
+        var folder = new BackupFolder(Files);
+        return new ClusterCopy(Admin, Metadata, new(_client, folder, previous) { SkipsOffline = true }, folder).RunAsync(Id, _ => { });
+    }
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        Files.Dispose();
+    }
+
+    private AdminResult<string, TransactionDescription> DescribeProducer()
+    {
+        TransactionDescription described = Producer;
+        OnDescribed?.Invoke(++_descriptions);
+        return new("p", described);
+    }
+
+    private IEnumerable<MetadataRecord> ListMetadata()
+    {
+        foreach ((int index, (string topic, int partitions)) in _broker.Topics.Index())
+        {
+            Uuid id = FakeBroker.IdOf(index);
+            yield return MetadataRecord.V0(new TopicRecord { Name = topic, TopicId = id });
+            for (int i = 0; i < partitions; i++)
+            {
+                int leader = topic == "t" && i == 0 ? Leader : 1;
+                yield return MetadataRecord.V0(
+                    new PartitionRecord { TopicId = id, PartitionId = i, Replicas = [1], Isr = [1], Leader = leader, LeaderEpoch = 0 });
+            }
+        }
+    }
+
+    private ListOffsetsResponseTopic ListOffsets(ListOffsetsRequestTopic topic)
+    {
+        if (topic.Name == "t") OnListing?.Invoke();
+        var response = new ListOffsetsResponseTopic { Name = topic.Name };
+        foreach (ListOffsetsRequestPartition asked in topic.Partitions)
+        {
+            TextLog log = topic.Name == "t" ? Logs[asked.PartitionIndex] : Schemas;
+            response.Partitions.Add(new() { PartitionIndex = asked.PartitionIndex, Offset = asked.Timestamp == -1 ? log.End : log.Start });
+        }
+        return response;
+    }
+
+    private FetchResponseTopic Fetch(FetchRequestTopic topic)
+    {
+        var response = new FetchResponseTopic { TopicId = topic.TopicId };
+        foreach (FetchRequestPartition asked in topic.Partitions)
+        {
+            TextLog log = topic.TopicId == FakeBroker.IdOf(0) ? Logs[asked.Partition] : Schemas;
+            FetchResponsePartition fetched = log.Fetch(asked.FetchOffset, maxBatches: 1);
+            fetched.PartitionIndex = asked.Partition;
+            OnFetched?.Invoke(asked.FetchOffset, fetched);
+            response.Partitions.Add(fetched);
+        }
+        return response;
+    }
+}
