@@ -173,16 +173,8 @@ public sealed class RuleTests : IDisposable
     {
         await AddAsync("ta1 ta2");
         _options.LeaseDuration = TimeSpan.FromMilliseconds(400);
-        TaskCompletionSource sending = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource<DeliveryResult> acknowledgement = new();
-        var producer = Stub.Of<IProducer<byte[], byte[]>>((_, _) =>
-        {
-            sending.TrySetResult();
-            return new ValueTask<DeliveryResult>(acknowledgement.Task);
-        });
-        using var service = new OutboxService(_options, () => producer, new(_options.LeaseDuration), CreateMetrics(), Log);
-        await service.StartedAsync(Token);
-        await sending.Task.WaitAsync(SluiceProgram.Patience, Token);
+        using OutboxService service = await StartSendingAsync(acknowledgement.Task);
 
         Query($"update sluice_relay set owner = 'other', expires_ms = {long.MaxValue}");
         await Until.TrueAsync(() => _logged.Contains("LostLease"), "it has noticed the loss");
@@ -191,6 +183,50 @@ public sealed class RuleTests : IDisposable
         await service.StopAsync(Token);
 
         Assert.Equal("ta2", Left);
+    }
+
+    [Fact]
+    public async Task A_service_that_stops_keeps_its_lease_until_the_event_under_way_is_deleted()
+    {
+        await AddAsync("ta1 ta2");
+        _options.LeaseDuration = TimeSpan.FromHours(1);
+        TaskCompletionSource<DeliveryResult> acknowledgement = new();
+        using OutboxService service = await StartSendingAsync(acknowledgement.Task);
+
+        Task stopping = service.StopAsync(Token);
+        await Task.WhenAny(stopping, Task.Delay(200, Token)); // No condition shows that a stop waits, so a wrong one gets time to end.
+        Assert.Equal((false, "1"), (stopping.IsCompleted, Query("select count(*) from sluice_relay")));
+        acknowledgement.SetResult(default);
+        await stopping;
+
+        Assert.Equal(("ta2", "0"), (Left, Query("select count(*) from sluice_relay")));
+    }
+
+    [Fact]
+    public async Task The_late_deletion_of_a_former_relay_hits_no_newer_event()
+    {
+        var table = new EventTable(_options);
+        await AddAsync("ta1");
+        List<StoredEvent> readByFormer = await table.ReadNewAsync(_connection, 1, Token);
+        await PublishAsync();
+        await AddAsync("ta2");
+
+        await table.DeleteAsync(_connection, readByFormer, Token);
+
+        Assert.Equal("ta2", Left);
+    }
+
+    [Fact]
+    public async Task Events_that_always_fail_do_not_keep_others_from_being_tried_again()
+    {
+        await AddAsync("ta1 tb2");
+        Query("update sluice_outbox set failed_ms = sequence, error = 'refused'");
+        _options.BatchSize = 1;
+        _refuse = name => name == "ta1" ? ErrorCode.InvalidRecord : null;
+
+        for (int round = 0; round < 2; round++) await PublishAsync(isForRetries: true);
+
+        Assert.Equal("ta1", Left);
     }
 
     /// <summary>The hash keeps a key's events in order, also among instances of different releases.</summary>
@@ -282,6 +318,21 @@ public sealed class RuleTests : IDisposable
     {
         _sent.Clear();
         return CreateRelay(isForRetries).PublishAsync(Token);
+    }
+
+    /// <summary>Returns a service whose first event waits for the acknowledgement.</summary>
+    private async Task<OutboxService> StartSendingAsync(Task<DeliveryResult> acknowledgement)
+    {
+        TaskCompletionSource sending = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var producer = Stub.Of<IProducer<byte[], byte[]>>((_, _) =>
+        {
+            sending.TrySetResult();
+            return new ValueTask<DeliveryResult>(acknowledgement);
+        });
+        var service = new OutboxService(_options, () => producer, new(TimeSpan.FromMilliseconds(400)), CreateMetrics(), Log);
+        await service.StartedAsync(Token);
+        await sending.Task.WaitAsync(SluiceProgram.Patience, Token);
+        return service;
     }
 
     private OutboxMetrics CreateMetrics() => new(_options, Stub.Of<IMeterFactory>((_, _) => _meter));
