@@ -14,6 +14,12 @@ namespace Sluice.Simulation.Clusters;
 /// </summary>
 internal sealed class ClusterRelay
 {
+    /// <summary>
+    /// The presence mark of a killed broker could be another cluster's, and protects objects until it has been silent for two minutes.
+    /// By default, a broker may take a minute to see the mark, and another to look again.
+    /// </summary>
+    public const int LongestSweepMs = 240_000 + (3 * RetentionMs);
+
     private const int RetentionMs = 5_000;
 
     private readonly ClusterWorld _world;
@@ -36,7 +42,7 @@ internal sealed class ClusterRelay
         foreach (SteppedMember member in world.Cluster.Members) member.Configure([.. shared, ("broker.rack", $"r{member.Id % racks}")]);
     }
 
-    public bool HasOldObjects => Store.Objects.Keys.Any(key =>
+    public string? OldObject => Store.Objects.Keys.FirstOrDefault(key =>
         RelayObjectName.Parse(key.Split('/')[^1]) is { } name && Math.Abs(_world.Cluster.NowMs - name.CreatedMs) > 3 * RetentionMs);
 
     private MemoryStore Store => _world.Cluster.Store;

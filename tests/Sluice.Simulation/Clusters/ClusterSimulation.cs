@@ -120,7 +120,13 @@ internal sealed class ClusterSimulation : IDisposable
         _checker.CompareReplicas();
         _tiering?.Check(_partitions);
         _clients.ReadReplicas(readable);
-        StepUntil(() => _clients.HaveReadReplicas && _tiering?.Orphan is null && _relay?.HasOldObjects != true);
+        StepUntil(() => _clients.HaveReadReplicas && _tiering?.Orphan is null);
+        long sweptMs = _world.Cluster.NowMs + ClusterRelay.LongestSweepMs;
+        while (_relay?.OldObject is { } key)
+        {
+            if (_world.Cluster.NowMs > sweptMs) throw new ViolationException("stuck", $"the store still has the old object {key}");
+            Step();
+        }
         if (_plan.IsCompact) _clients.CheckNewest();
         _tiering?.LoseAllReplicas();
     }
