@@ -6,6 +6,9 @@ namespace Sluice.Storage.Directories;
 /// </summary>
 internal static class DataFiles
 {
+    /// <summary>On Windows, any name gets this before it if the file is deleted or replaced while it is still being read.</summary>
+    public const string AsidePrefix = "open-N-";
+
     /// <summary>Any name may have these behind it while the file is being written, replaced or deleted.</summary>
     public static readonly string[] StageSuffixes = [".tmp", ".flush.tmp", ".writer.tmp", ".new", ".part", ".cleaned", ".swap", ".deleted"];
 

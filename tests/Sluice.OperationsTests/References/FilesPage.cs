@@ -13,6 +13,7 @@ internal static class FilesPage
             The files have Kafka's formats, and Sluice adds some of its own. In the name of a file, a word in capitals stands for a number.
             While a file is being written, replaced or deleted, its name ends in one of {List(DataFiles.StageSuffixes)}.
             **Don't delete files by such an ending:** two of Sluice's lasting files have one too.
+            On Windows, a deleted or replaced file that is still being read also gets `{DataFiles.AsidePrefix}` before its name.
             """);
         AddPlace(page, "The directory itself", DataFiles.InDirectory, """
             Don't start Apache Kafka on a directory that is in use. It writes to `__cluster_metadata-0` before it looks at `.lock`, which

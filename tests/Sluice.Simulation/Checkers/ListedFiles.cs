@@ -13,7 +13,8 @@ internal static partial class ListedFiles
 
     public static bool Contains(string path) => Listed.IsMatch(path);
 
-    private static string AnyOf(DataFile[] files) => AnyOf(files.SelectMany(static file => file.Names));
+    private static string AnyOf(DataFile[] files) =>
+        $"{AnyOf([DataFiles.AsidePrefix])}*{AnyOf(files.SelectMany(static file => file.Names))}";
 
     private static string AnyOf(IEnumerable<string> names) =>
         $"({Placeholder().Replace(string.Join('|', names.Select(Regex.Escape)), "-?[0-9a-f]+")})";
