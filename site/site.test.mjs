@@ -11,6 +11,8 @@ const pages = JSON.parse(read(`${output}/search.json`));
 for (const [query, page] of [
   ["disk full", "docs/recover/disks.html"],
   ["Why is my disk full?", "docs/recover/disks.html"],
+  ["disk completely full", "docs/recover/disks.html"],
+  ["record too large", "docs/dotnet/produce.html"],
   ["TLS", "docs/secure/tls.html"],
   ["dead letter", "docs/dotnet/retries.html"],
   ["num.io.threads", "docs/reference/settings.html"],

@@ -36,7 +36,7 @@ async function search(input, results) {
 
   const patterns = patternsOf(query);
   const hits = rank(pages, query);
-  say(hits.length ? `Pages with "${query}": ${hits.length}` : `No page has "${query}". Try fewer words.`);
+  say(hits.length ? `Pages for "${query}": ${hits.length}` : `No page has "${query}". Try other words.`);
   results.append(...hits.slice(0, maxResults).map(hit => resultOf(hit, patterns)));
   scrollTo(0, 0);
 }
