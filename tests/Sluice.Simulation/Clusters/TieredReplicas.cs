@@ -7,6 +7,7 @@ using Sluice.Simulation.Runs;
 using Sluice.Stepped;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Remote;
 
 namespace Sluice.Simulation.Clusters;
 
@@ -29,6 +30,7 @@ internal sealed class TieredReplicas(ClusterWorld world)
             throw new ViolationException("needless-repair", alarm);
         world.Damage.OnHarmed();
         Uuid topicId = world.NewestImage!.Topics.Find(name.Topic)!.Id;
+        bool isStored = HasStoredSegment(name, topicId);
         foreach (SteppedMember member in world.Cluster.Members) member.Kill();
         foreach (SteppedMember broker in world.Brokers) Recreate(broker, name, topicId);
         breakStore();
@@ -36,6 +38,8 @@ internal sealed class TieredReplicas(ClusterWorld world)
         world.Cluster.Scheduler.RunFor(random.NextInt(10_000), int.MaxValue);
         healStore();
 
+        // If the store has no segment to go on from, the records are lost as in any other topic, and only the operator may give them up.
+        if (!isStored && !world.Cluster.RunUntil(HasGoneOn, maxMs: 60_000)) AcceptLoss(name);
         if (!world.Cluster.RunUntil(HasGoneOn, maxMs: 120_000))
             throw new ViolationException("stuck", $"{name} does not go on from offset {storedEnd} of the store");
         world.CheckNodes();
@@ -89,6 +93,22 @@ internal sealed class TieredReplicas(ClusterWorld world)
             broker.Disk.DeleteDirectory(folder);
             broker.Disk.CreateDirectory(folder);
             new PartitionMetadataFile(broker.Disk, $"{folder}/{PartitionMetadataFile.Name}").WriteUnsynced(topicId);
+        }
+    }
+
+    private bool HasStoredSegment(TopicPartition name, Uuid topicId)
+    {
+        string folder = $"/{name.Topic}-{topicId}-{name.Partition}/";
+        return world.Cluster.Store.Objects.Keys.Any(key =>
+            key.Contains(folder, StringComparison.Ordinal) && key.EndsWith(ObjectNames.Done, StringComparison.Ordinal));
+    }
+
+    private void AcceptLoss(TopicPartition name)
+    {
+        foreach (SteppedMember member in world.Brokers)
+        {
+            if (member.Broker?.View.Topics.Find(name.Topic)?[name.Partition] is { Log.NeedsRepair: true } replica)
+                member.Broker.Repairs.AcceptLoss(replica);
         }
     }
 
