@@ -50,7 +50,6 @@ beside migrate --only-move --on $(pick 1 combined-dynamic separate-static) --por
 beside kill --rounds $(n 20)
 beside groups --rounds $(n 3)
 beside streams --rounds $(n 3)
-beside samples --rounds $(n 2)
 beside registry --rounds $(n 2)
 beside backup
 beside logins sluice1
@@ -64,6 +63,7 @@ beside avro --rounds $(n 500)
 beside deploy
 alone kubernetes
 alone alarms
+alone samples --rounds $(n 2)
 alone outages --faults $(pick "$(n 4)" "${faults[@]}")
 alone moves --megabytes 40 --rounds $(n 2)
 alone scale --brokers 60 --partitions 50000 --topics 2000 --groups 2000 --logs 500
