@@ -58,7 +58,13 @@ public sealed class StreamsGroups(GroupShard shard)
         {
             UserEndpoints.OnLoaded(group, decision.Random);
             StreamsSettings settings = decision.Cluster.SettingsOf(group.Id).Streams;
-            foreach (StreamsMember member in group.SortedMembers) RestartTimers(member, settings, hasNewStep: true, decision);
+            foreach (StreamsMember member in group.SortedMembers)
+            {
+                RestartTimers(member, settings, hasNewStep: true, decision);
+
+                // The log doesn't say who has missed a response, and a member that hasn't noticed the load won't report again.
+                member.DisagreesSince = decision.Now;
+            }
         }
     }
 

@@ -178,6 +178,10 @@ internal sealed class StreamsHeartbeat(
     private void Step(int epoch, TaskSet target)
     {
         if (_before.HasReached(epoch)) return;
+
+        // Members report only changes, so none confirms the revocation of a task that it has never heard of. An assignment that this one
+        // may have missed is repeated first.
+        if (_owned is null && _member?.DisagreesSince is not null) return;
         string holder = _member?.Id ?? request.MemberId;
 
         // A static member may come back in another process, which can have one of its tasks already.

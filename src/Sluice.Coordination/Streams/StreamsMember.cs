@@ -26,7 +26,7 @@ internal sealed class StreamsMember(string id, Action<string, Decision> remove)
 
     public TaskOffsets Offsets { get; set; } = TaskOffsets.None;
 
-    /// <summary>Since when the member says that it has other tasks than it was told, or null if it doesn't.</summary>
+    /// <summary>Since when the member may have other tasks than it was told: it says so, or has not reported since a load.</summary>
     public Instant? DisagreesSince { get; set; }
 
     /// <summary>Fires if the member sends no heartbeats.</summary>

@@ -85,6 +85,37 @@ public sealed class StreamsGroupTests
     }
 
     [Fact]
+    public void A_missed_revocation_is_repeated_although_the_coordinator_was_reloaded()
+    {
+        _a.Beat();
+        _b.Beat();
+        _a.Beat(isResponseLost: true).Beat();
+        _fixture.Reload();
+
+        _fixture.Advance(NoDelays.HeartbeatIntervalMs);
+        StreamsThread.Settle(_a, _b);
+
+        Assert.Equal((2, 2), (_a.Owned.Count, _b.Owned.Count));
+    }
+
+    [Fact]
+    public void A_task_that_a_member_has_never_heard_of_can_be_revoked()
+    {
+        _a.Beat();
+        _b.Beat();
+        _a.Beat().Release();
+        _a.Beat();
+        _b.Beat(isResponseLost: true).Beat();
+        _fixture.DeleteTopic("in");
+
+        StreamsThread.Settle(_a, _b);
+        _fixture.Advance(NoDelays.HeartbeatIntervalMs);
+        StreamsThread.Settle(_a, _b);
+
+        Assert.Equal((_a.Epoch, ""), (_b.Epoch, _b.Tasks));
+    }
+
+    [Fact]
     public void An_older_epoch_commits_only_for_tasks_that_the_member_has_had_since_then()
     {
         StreamsThread.Settle(_a, _b);
