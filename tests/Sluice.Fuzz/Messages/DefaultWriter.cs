@@ -32,7 +32,7 @@ internal static class DefaultWriter
 
     private static void Struct(FieldPlan field, bool isNull, CaseBytes into)
     {
-        if (field.HasNull) into.Byte(isNull ? (byte)0xFF : (byte)1);
+        if (field.HasNull) into.Byte(isNull ? field.NullMark : (byte)1);
         if (isNull) return;
         foreach (FieldPlan inner in field.Struct!.InPlace) Write(inner, into);
         if (field.Struct.IsFlexible) into.Byte(0);

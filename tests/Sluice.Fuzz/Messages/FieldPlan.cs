@@ -17,6 +17,9 @@ internal sealed class FieldPlan
     /// <summary>True if the field can be null in any version. A struct is then preceded by a byte.</summary>
     public required bool HasNull { get; init; }
 
+    /// <summary>That byte if the struct is null. In a tagged field, Kafka writes it as a varint.</summary>
+    public byte NullMark => Schema.IsTagged ? (byte)0 : (byte)0xFF;
+
     public required bool IsFlexible { get; init; }
 
     public required int Tag { get; init; }

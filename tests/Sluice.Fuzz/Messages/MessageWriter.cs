@@ -90,7 +90,7 @@ internal sealed class MessageWriter
 
     private void Null(FieldPlan field)
     {
-        if (field.Type == FieldType.Struct) _into.Byte(0xFF);
+        if (field.Type == FieldType.Struct) _into.Byte(field.NullMark);
         else if (field.IsFlexible) _into.MarkedVarint(0);
         else if (field.Type == FieldType.String) _into.MarkedInt16(-1);
         else _into.MarkedInt32(-1);

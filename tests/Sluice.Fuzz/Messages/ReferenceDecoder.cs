@@ -94,14 +94,23 @@ internal sealed class ReferenceDecoder
         return true;
     }
 
+    private bool NullMark(FieldPlan field, out bool isNull)
+    {
+        isNull = false;
+        if (Remaining < 1) return false;
+        if (!field.Schema.IsTagged) isNull = (sbyte)_bytes[_at++] < 0;
+        else if (Varint(out uint mark)) isNull = mark == 0;
+        else return false;
+        return true;
+    }
+
     private bool Element(FieldPlan field, bool inArray)
     {
         switch (field.Type)
         {
             case FieldType.Struct when !inArray && field.HasNull:
-                if (Remaining < 1) return false;
-                bool isNull = (sbyte)_bytes[_at++] < 0;
-                _canonical.Byte(isNull ? (byte)0xFF : (byte)1);
+                if (!NullMark(field, out bool isNull)) return false;
+                _canonical.Byte(isNull ? field.NullMark : (byte)1);
                 return isNull ? field.IsNullable : Struct(field.Struct!);
             case FieldType.Struct: return Struct(field.Struct!);
             case FieldType.String: return Text(field, inArray);
