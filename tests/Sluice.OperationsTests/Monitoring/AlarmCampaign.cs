@@ -72,7 +72,7 @@ public sealed class AlarmCampaign(ITestOutputHelper output)
         await ExpectAsync(shop.Hang, "consumergroup='shop'", "SluiceGroupStuck");
         await ExpectAsync(() => shop.ClickAsync(10_001), "consumergroup='shop'", "SluiceGroupLag");
         Assert.NotEmpty(await _prometheus.QueryAsync("sum(sluice:group_lag{topic='clicks'}) == 10001"));
-        Assert.Single(await _prometheus.QueryAsync("kafka_consumergroup_lag{topic='clicks'}"));
+        await _prometheus.WaitForAsync("sum(kafka_consumergroup_lag{topic='clicks'}) == 10001");
         shop.Resume();
     }
 
