@@ -22,6 +22,9 @@ internal sealed class SchemaTopic(RegistryOptions options, CancellationToken sto
     // It saves asking about a topic that doesn't exist, which is slow. The topic is examined again before it is changed.
     private volatile bool _seemsAutoCreated;
 
+    // The client asks again and again for an unknown topic, while the controller can say at once that it is still missing.
+    private volatile bool _wasMissing;
+
     private string Name => options.Topic;
 
     private IAdminClient Admin => _client.Value.Admin;
@@ -29,11 +32,12 @@ internal sealed class SchemaTopic(RegistryOptions options, CancellationToken sto
     /// <summary>Checks the topic's settings, and returns its leader. Null means that <see cref="CreateAsync"/> is needed.</summary>
     public Task<BrokerDescription?> LocateAsync() => RunAsync<BrokerDescription?>(async token =>
     {
+        if (_wasMissing && await ValidateCreationAsync(token) is null) return null;
         AdminResult<string, TopicDescription> found = (await Admin.DescribeTopicsAsync([Name], token))[0];
         if (found.Error?.Code == ErrorCode.UnknownTopicOrPartition)
         {
             // A broker may not have heard of a new topic yet. The controller has.
-            Error? trial = (await Admin.CreateTopicsAsync([new NewTopic(Name, 1, 1)], validateOnly: true, token))[0].Error;
+            Error? trial = await ValidateCreationAsync(token);
             if (trial is { IsRetriable: true } or { Code: ErrorCode.RequestTimedOut })
                 throw new IOException($"The controller can't say whether {Name} exists. {trial.Reason}");
             return trial?.Code == ErrorCode.TopicAlreadyExists ? throw new IOException($"{Name} is being created.") : null;
@@ -169,6 +173,14 @@ internal sealed class SchemaTopic(RegistryOptions options, CancellationToken sto
         var error = (ErrorCode)(response.Responses is [var result] ? result.ErrorCode : default);
         if (error is ErrorCode.None or ErrorCode.UnknownTopicId) return;
         throw Refusals.StoreFailed($"The empty topic {Name} must have exactly one partition. Delete it. {error.Message()}");
+    }
+
+    private async Task<Error?> ValidateCreationAsync(CancellationToken token)
+    {
+        _wasMissing = false; // If the controller doesn't respond, the brokers may still have the topic.
+        Error? error = (await Admin.CreateTopicsAsync([new NewTopic(Name, 1, 1)], validateOnly: true, token))[0].Error;
+        _wasMissing = error is null;
+        return error;
     }
 
     private async Task<bool> TryCreateAsync(short replicas, bool isDurable, CancellationToken token)
