@@ -10,12 +10,9 @@ export async function timePage(page: Page, path: string, rounds: number) {
     visits.push(await page.evaluate(visit, path));
   }
   const calls = visits.flatMap(one => one.calls).sort((a, b) => b.ms - a.ms);
-  expect
-    .soft(
-      calls.filter(call => call.status >= 400),
-      `failed calls of ${path}`,
-    )
-    .toEqual([]);
+  // The form for producing asks whether its topic has schemas.
+  const failed = calls.filter(call => call.status >= 400 && !(call.path === "schema" && call.status === 404));
+  expect.soft(failed, `failed calls of ${path}`).toEqual([]);
   const drawn = visits.map(one => Math.round(one.ms));
   return {
     path,

@@ -73,6 +73,10 @@ async function fill(node: SluiceNode, file: string) {
   ];
   await node.run("kafka-consumer-groups", "--bootstrap-server", node.bootstrap, ...flags);
 
+  // Without any schema, the first request waits most of a second for the registry's topic, at any size of the cluster.
+  writeFileSync(`${file}.avsc`, '"string"');
+  await node.run("schema", "register", "topic-1-value", `${file}.avsc`);
+
   // A change through the console refreshes the snapshot.
   const start = performance.now();
   await node.api("POST", "topics/topic-0/partitions", { count: 12 });
