@@ -15,6 +15,7 @@ namespace Sluice.Simulation.Clusters;
 internal sealed class ClusterSimulation : IDisposable
 {
     private const long HealingLimitMs = 120_000; // of simulated time
+    private const long LongestDemotionMs = 30_000 << 4; // the hold-down time of a healthy broker after four relapses
     private const int LateChangesMs = 4000; // for so long, brokers may still pass the last requests on to the controller
     private const int StepsPerTurn = 10;
     private const int LongestStepMs = 40;
@@ -220,8 +221,11 @@ internal sealed class ClusterSimulation : IDisposable
     private void StepUntil(Func<bool> isDone)
     {
         long end = _world.Cluster.NowMs + HealingLimitMs;
+        long latestEnd = end + LongestDemotionMs;
         while (!isDone())
         {
+            bool isHeldDown = _world.NewestImage is { } image && !DemotedBrokers.Of(image.Configs).Sick.IsEmpty;
+            if (isHeldDown) end = Math.Min(_world.Cluster.NowMs + HealingLimitMs, latestEnd);
             if (_world.Cluster.NowMs > end)
                 throw new ViolationException("stuck", "the cluster does not work again:\n" + _checker.Describe());
             Step();
