@@ -5,6 +5,14 @@ request DescribeProducers key 61 v0 flexible v0+
     PartitionIndexes  []int32
   ActivityOfTopic  string  tag21350  # only Sluice: asks who produces to this topic and consumes from it
   HoldToken        int64   tag10300  # only Sluice: asks where the partitions end under this hold
+  Scheduled        struct  tag10400  # only Sluice: asks the leaders of a schedule topic for their pending records instead of producers
+    IsWanted     bool
+    Limit        int32  # for each partition; with 0, the response has only the counts
+    AfterDueMs   int64   =-1    # with AfterOffset, the last record of the previous page
+    AfterOffset  int64   =-1
+    Offset       int64   =-1    # asks only for the record that was produced at this offset
+    Key          bytes?  =null  # with Id, asks only for the record that has both
+    Id           bytes?  =null
 
 response DescribeProducers key 61 v0 flexible v0+
   ThrottleTimeMs  int32
@@ -22,6 +30,22 @@ response DescribeProducers key 61 v0 flexible v0+
         CoordinatorEpoch       int32
         CurrentTxnStartOffset  int64         =-1
       HeldEnd          int64  tag10300 =-1  # -1 until the log can't grow, and all of it is committed
+      Scheduled        struct  tag10400  # only Sluice, and only if the request wants it
+        IsIncluded    bool
+        PendingCount  int64  # includes the held records
+        HeldCount     int64
+        NowMs         int64  # the time with which the leader compares due times
+        Obstacle      string?  =null  # why the partition delivers nothing at the moment
+        HasMore       bool
+        Records       []ScheduledRecord  # by due time, then by offset
+          Offset        int64  # at which the record was produced
+          DueMs         int64  # the largest int64 if the time is unreadable
+          IsDelivering  bool   # delivery has begun, so a cancellation comes too late
+          Problem       string?  =null  # why the record is held
+          Key           bytes?   =null
+          Id            bytes?   =null
+          Value         bytes?   =null  # at most the first 1,024 bytes
+          ValueBytes    int32    =-1
   Activity  struct  tag21350  # only Sluice, and only if the request has ActivityOfTopic
     IsIncluded   bool
     ErrorCode    int16

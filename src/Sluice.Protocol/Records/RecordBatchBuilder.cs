@@ -80,6 +80,13 @@ public sealed class RecordBatchBuilder : IDisposable
         long offset, long timestampMs, ReadOnlySpan<byte> key, bool keyIsNull, ReadOnlySpan<byte> value, bool valueIsNull) =>
         AppendCore(timestampMs, ToDelta(offset), new Fields(key, keyIsNull, value, valueIsNull, default, 0));
 
+    /// <summary>Appends a copy of the reader's current record with the next offset, another timestamp and other encoded headers.</summary>
+    internal void AppendWithHeaders(long timestampMs, in RecordReader record, ReadOnlySpan<byte> headerBytes, int headerCount) =>
+        AppendCore(
+            timestampMs,
+            _lastOffsetDelta + 1,
+            new Fields(record.Key, record.KeyIsNull, record.Value, record.ValueIsNull, headerBytes, headerCount));
+
     /// <summary>Appends a control record. <see cref="ControlRecord"/> writes the value.</summary>
     public void AppendControl(long timestampMs, ControlRecordType type, ReadOnlySpan<byte> value)
     {

@@ -56,6 +56,8 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
             RetentionMs = config.Long("retention.ms"),
             IsTiered = isTiered,
             ReplicatesThroughStore = config.Boolean(RelayTopics.Setting) && !TopicNames.IsInternal(topic),
+            ScheduleTarget = config.String("sluice.schedule.target")?.Trim() is { Length: > 0 } target ? target : null,
+            ScheduleDelayMs = config.Long("sluice.schedule.delay.ms"),
             CopiesToRemote = isTiered && !config.Boolean("remote.log.copy.disable"),
             DeletesRemote = !isEnabled && config.Boolean("remote.log.delete.on.disable"),
             LocalRetentionBytes = config.Long("local.retention.bytes"),

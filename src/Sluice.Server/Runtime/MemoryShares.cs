@@ -66,6 +66,20 @@ internal sealed class MemoryShares(long heapBytes)
     public MemoryAccount DeadLetters => field ??= Open("dead-letters", 512,
         "Dead letters of share groups wait for each other. Check the replicas of their topics.", maximumBytes: heapBytes / 32);
 
+    /// <summary>The index of the pending records in schedule topics. Nothing is set aside, because most clusters have none.</summary>
+    public MemoryAccount ScheduledRecords => field ??= Ledger.Open("scheduled-records",
+        "Schedule topics reject new records, but accept cancellations. Cancel records, add brokers, or give the brokers more memory.", 0);
+
+    /// <summary>
+    /// Schedule topics accept new records only while <see cref="ScheduledRecords"/> has less than this. The rest of the ledger is for
+    /// everything else, and for the partitions of a leader that fails.
+    /// </summary>
+    public long NewScheduledRecords => heapBytes / 8 * 3;
+
+    /// <summary>The keys and values of the scheduled records that are due next.</summary>
+    public MemoryAccount ScheduleReadAhead => field ??= Ledger.Open("schedule-read-ahead",
+        "Scheduled records are read from the log one by one, so they may be delivered late.", 0, heapBytes / 16);
+
     /// <summary>Markers, verifications and share states of other brokers are separate, so that no client can hold them up.</summary>
     public MemoryAccount BrokerRequests => field ??= OpenForRequests("broker-requests", 256, "Other brokers get an error and ask again.");
 

@@ -50,6 +50,12 @@ public sealed record LogSettings
     /// <summary>sluice.store.replication.enable, but false for internal topics.</summary>
     internal bool ReplicatesThroughStore { get; init; }
 
+    /// <summary>sluice.schedule.target, or null unless this is a schedule topic.</summary>
+    internal string? ScheduleTarget { get; init; }
+
+    /// <summary>sluice.schedule.delay.ms</summary>
+    internal long ScheduleDelayMs { get; init; }
+
     /// <summary>True if the log is tiered and <c>remote.log.copy.disable</c> is off. Local retention applies only then.</summary>
     public bool CopiesToRemote { get; init; }
 
