@@ -42,9 +42,6 @@ internal static class BatchPreparer
     /// </summary>
     private const long MaxStepCost = 2 * MaxBatchCost;
 
-    /// <summary>At the highest levels, compressing takes as long as decompressing this many times the bytes.</summary>
-    private const int CompressionCost = 128;
-
     /// <summary>
     /// Checks the slots on the loop, which saves two changes of threads. Returns false if the pool must go on, because the check would keep
     /// the loop busy for too long.
@@ -107,6 +104,8 @@ internal static class BatchPreparer
     {
         Partition partition = slot.Partition!;
         Span<byte> bytes = operation.Context.Frame.Span.Slice(slot.RecordsStart, slot.RecordsLength);
+        var cost = new RecompressionCost(slot.Header.Codec, bytes.Length, partition.Rules.Batches);
+        if (cost.ExpectedWork > workLimit) return null;
         RequestSchemas? schemas = BeginSchemas(operation, partition, nowMs);
         BatchRules rules = partition.Rules.Batches with
         {
@@ -115,7 +114,7 @@ internal static class BatchPreparer
             Schemas = schemas,
             ProduceVersion = operation.Context.ApiVersion,
             MaxPlainBytes = partition.Directory?.MaxBatchBytes ?? scratch.OwnBytes,
-            CallerDecompressionLimit = (int)Math.Min(workLimit, maxBytes),
+            CallerDecompressionLimit = (int)Math.Min(cost.PlainBytesWithin(workLimit), maxBytes),
         };
         scratch.Plain.Clear();
         BatchVerdict check = BatchValidator.Validate(bytes, rules, scratch.Plain);
@@ -131,9 +130,8 @@ internal static class BatchPreparer
         }
         if (check.IsAccepted && check.NeedsRecompression)
         {
-            long plainBytes = Math.Max(scratch.Plain.Length, bytes.Length);
-            if (rules.TargetCodec != CompressionType.None) work += CompressionCost * plainBytes;
-            if (work > workLimit || plainBytes > maxBytes) return null;
+            if (bytes.Length > maxBytes) return null;
+            work += cost.WorkFor(Math.Max(scratch.Plain.Length, bytes.Length));
             scratch.Compressed.Clear(rules.MaxPlainBytes);
             ErrorCode error = BatchRecompressor.Recompress(bytes, rules, scratch.Plain, scratch.Compressed);
             if (error != ErrorCode.None) check = new BatchVerdict { Error = error };

@@ -55,6 +55,41 @@ public sealed class CompressedWorkTests
         }
     }
 
+    [Theory]
+    [InlineData(CompressionType.None, 100_000, "3", true)]
+    [InlineData(CompressionType.None, 200_000, "3", false)]
+    [InlineData(CompressionType.Lz4, 14_000, "3", true)]
+    [InlineData(CompressionType.Lz4, 20_000, "3", false)]
+    [InlineData(CompressionType.Gzip, 1_000, "19", true)]
+    [InlineData(CompressionType.Gzip, 14_000, "19", false)]
+    public void A_loop_compresses_a_batch_again_only_if_its_size_and_the_level_promise_little_work(
+        CompressionType codec, int bytes, string level, bool isOnLoop)
+    {
+        SteppedNode node = SteppedNode.Running();
+        SteppedClient producer = node.Connect();
+        producer.CreateTopic("t", 1, ("compression.type", "zstd"), ("compression.zstd.level", level));
+        node.Scheduler.Held = static lane => lane.StartsWith("pool-", StringComparison.Ordinal);
+
+        producer.Send(ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", 0, Noise(codec, bytes)));
+
+        Assert.Equal(isOnLoop, producer.TryReceive<ProduceResponse>(ApiKey.Produce, 12) is not null);
+    }
+
+    [Fact]
+    public void A_small_batch_that_grows_beyond_the_estimate_is_compressed_again_by_the_pool()
+    {
+        SteppedNode node = SteppedNode.Running();
+        SteppedClient producer = node.Connect();
+        producer.CreateTopic("t", 1, ("compression.type", "gzip"));
+        node.Scheduler.Held = static lane => lane.StartsWith("pool-", StringComparison.Ordinal);
+
+        producer.Send(ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", 0, Megabyte));
+
+        Assert.Null(producer.TryReceive<ProduceResponse>(ApiKey.Produce, 12));
+        node.Scheduler.Held = null;
+        Assert.Equal(0, producer.Receive<ProduceResponse>(ApiKey.Produce, 12).Responses[0].PartitionResponses[0].BaseOffset);
+    }
+
     [Fact]
     public void A_small_request_does_not_wait_for_many_large_batches_on_its_loop()
     {
@@ -122,7 +157,7 @@ public sealed class CompressedWorkTests
     private static byte[] Noise(CompressionType codec, int bytes)
     {
         // Only gzip and zstd save the two bits of each character that Base64 doesn't use.
-        byte[] noise = new byte[codec is CompressionType.Lz4 or CompressionType.Snappy ? bytes * 3 / 4 : bytes];
+        byte[] noise = new byte[codec is CompressionType.Gzip or CompressionType.Zstd ? bytes : bytes * 3 / 4];
         new Random(1).NextBytes(noise);
         return Batches.Of(new RecordBatchSettings { Codec = codec }, Batches.NowMs, Convert.ToBase64String(noise));
     }
