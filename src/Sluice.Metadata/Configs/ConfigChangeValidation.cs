@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using Sluice.Base.Text;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
@@ -136,10 +137,16 @@ public static class ConfigChangeValidation
 
     private static ApiError Unknown(SettingScope scope, string name) => scope switch
     {
-        SettingScope.Topic => new(ErrorCode.InvalidConfig, $"Unknown topic config name: {name}"),
+        SettingScope.Topic => new(ErrorCode.InvalidConfig, $"Unknown topic config name: {name}{SuggestOwnName(name)}"),
         SettingScope.Group => new(ErrorCode.InvalidConfig, $"Unknown group config name: {name}"),
         _ => new(ErrorCode.InvalidRequest, $"Unknown client metrics configuration: {name}"),
     };
+
+    /// <summary>The message for other names stays exactly Kafka's.</summary>
+    private static string SuggestOwnName(string name) => name.StartsWith("sluice.", StringComparison.Ordinal)
+        && NearestName.Find(name, SettingCatalog.Instance.All(SettingScope.Topic).Select(static setting => setting.Name)) is { } meant
+            ? $". Did you mean {meant}?"
+            : "";
 
     // Names that Kafka does not know may be set to anything, because plug-ins have settings of their own.
     private static string? RefuseNames(IEnumerable<string> names, bool ofOneBroker)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 
@@ -13,7 +14,8 @@ namespace Sluice.Metadata.Controller;
 /// </summary>
 /// <param name="view">The state before the request.</param>
 /// <param name="isDirect">True if the request has come to a controller without the checks of a broker.</param>
-internal sealed class ConfigChanges(ControllerView view, bool isDirect)
+/// <param name="mayWrite">Says whether the sender may write to the target of a schedule topic. Null allows everything.</param>
+internal sealed class ConfigChanges(ControllerView view, bool isDirect, Func<string, bool>? mayWrite)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
 
@@ -24,6 +26,8 @@ internal sealed class ConfigChanges(ControllerView view, bool isDirect)
 
     /// <summary>The most resources of one request, as for topics. Nothing else is decided meanwhile.</summary>
     private const int MaxResources = 10_000;
+
+    private readonly ScheduleRules _schedules = new(view, mayWrite);
 
     public ControllerResult<IncrementalAlterConfigsResponse> Decide(IncrementalAlterConfigsRequest request)
     {
@@ -100,7 +104,11 @@ internal sealed class ConfigChanges(ControllerView view, bool isDirect)
         ImmutableSortedDictionary<string, string> before = view.Image.Configs.Of(resource);
         SortedDictionary<string, string?> changes = new(StringComparer.Ordinal);
         foreach (AlterConfigsRequestConfig config in request.Configs) changes[config.Name] = config.Value;
-        foreach (string name in before.Keys) changes.TryAdd(name, null);
+
+        // A tool that doesn't know the settings that came with a target must not remove them, even if it removes the target.
+        bool isScheduleTopic = resource.Type == ConfigResourceType.Topic && ScheduleSettings.TargetOf(before) is not null;
+        foreach (string name in before.Keys.Where(name => !isScheduleTopic || !ScheduleSettings.IsRequired(name)))
+            changes.TryAdd(name, null);
         return Accept(resource, before, changes, room, into);
     }
 
@@ -201,6 +209,7 @@ internal sealed class ConfigChanges(ControllerView view, bool isDirect)
         SortedDictionary<string, string?> changes, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         if (changes.Count == 0) return ApiError.None;
+        if (resource.Type == ConfigResourceType.Topic) ScheduleSettings.AddRequired(before, changes);
         ImmutableSortedDictionary<string, string>.Builder after = before.ToBuilder();
         foreach ((string name, string? value) in changes)
         {
@@ -226,8 +235,18 @@ internal sealed class ConfigChanges(ControllerView view, bool isDirect)
     private ApiError CheckOther(
         ConfigResource resource, ImmutableSortedDictionary<string, string> after,
         SortedDictionary<string, string?> changes) => resource.Type == ConfigResourceType.Topic
-        ? ConfigChangeValidation.CheckTopic(resource.Name, after, changes.Values.All(value => value is null), view.Layers)
+        ? AcceptTopic(resource.Name, after, onlyRemoves: changes.Values.All(value => value is null))
         : ConfigChangeValidation.Check(Scope(resource.Type), after, view.Layers);
+
+    /// <summary>Makes the last checks of a topic's settings, so that the rest of the request can count on a change that passes.</summary>
+    private ApiError AcceptTopic(string topic, ImmutableSortedDictionary<string, string> after, bool onlyRemoves)
+    {
+        int partitions = view.Image.Topics.Find(topic)!.Partitions.Length;
+        ApiError error = ConfigChangeValidation.CheckTopic(topic, after, onlyRemoves, view.Layers);
+        if (!error.IsFailure) error = _schedules.Check(topic, partitions, after);
+        if (!error.IsFailure) _schedules.OnAccepted(topic, partitions, after);
+        return error;
+    }
 
     private ApiError CheckBroker(
         ConfigResource resource, ImmutableSortedDictionary<string, string> after,

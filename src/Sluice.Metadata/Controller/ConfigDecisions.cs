@@ -13,11 +13,20 @@ public sealed class ConfigDecisions
 
     /// <summary>Decides on IncrementalAlterConfigs. <paramref name="isDirect"/> is true if no broker has checked the request.</summary>
     public ControllerResult<IncrementalAlterConfigsResponse> Alter(IncrementalAlterConfigsRequest request, bool isDirect = false) =>
-        new ConfigChanges(_controller.View, isDirect).Decide(request);
+        Alter(request, isDirect, mayWrite: null);
+
+    /// <summary>Also asks <paramref name="mayWrite"/> whether the sender may write to each new target of a schedule topic.</summary>
+    internal ControllerResult<IncrementalAlterConfigsResponse> Alter(
+        IncrementalAlterConfigsRequest request, bool isDirect, Func<string, bool>? mayWrite) =>
+        new ConfigChanges(_controller.View, isDirect, mayWrite).Decide(request);
 
     /// <summary>Decides on AlterConfigs, the older API, which replaces all settings of a resource.</summary>
     public ControllerResult<AlterConfigsResponse> Replace(AlterConfigsRequest request, bool isDirect = false) =>
-        new ConfigChanges(_controller.View, isDirect).Decide(request);
+        Replace(request, isDirect, mayWrite: null);
+
+    /// <summary>Also asks <paramref name="mayWrite"/> whether the sender may write to each new target of a schedule topic.</summary>
+    internal ControllerResult<AlterConfigsResponse> Replace(AlterConfigsRequest request, bool isDirect, Func<string, bool>? mayWrite) =>
+        new ConfigChanges(_controller.View, isDirect, mayWrite).Decide(request);
 
     public ControllerResult<AlterClientQuotasResponse> AlterQuotas(AlterClientQuotasRequest request) =>
         QuotaChanges.Decide(_controller.View, request);

@@ -4,6 +4,7 @@ using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Placement;
 using Sluice.Metadata.Records;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 
@@ -81,6 +82,7 @@ internal static class PartitionCreation
         // Coordinators find the partition of a group by their number, so its offsets would be out of reach.
         if (TopicNames.IsInternal(topic.Name))
             return new(ErrorCode.InvalidPartitions, $"The number of partitions of {topic.Name} cannot be changed.");
+        if (ScheduleRules.CheckGrowth(view, topic.Name) is { IsFailure: true } refused) return refused;
         if (!TopicNames.FitsFolder(topic.Name, request.Count - 1))
             return new(ErrorCode.InvalidPartitions, string.Create(
                 CultureInfo.InvariantCulture,

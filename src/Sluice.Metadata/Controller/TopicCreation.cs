@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Sluice.Base;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 
@@ -15,7 +17,7 @@ namespace Sluice.Metadata.Controller;
 internal static class TopicCreation
 {
     public static ControllerResult<CreateTopicsResponse> Decide(
-        ControllerView view, CreateTopicsRequest request, IRandomSource random, Func<int, bool>? quota)
+        ControllerView view, CreateTopicsRequest request, IRandomSource random, Func<int, bool>? quota, Func<string, bool>? mayWrite)
     {
         var response = new CreateTopicsResponse { Topics = [] };
         List<MetadataRecord> records = [];
@@ -23,8 +25,14 @@ internal static class TopicCreation
             return RefuseAll(request, "Excessively large number of partitions per request.");
         var described = new CreatedConfigs(view.Layers);
         Dictionary<string, int> names = Duplicates.Count(request.Topics.Select(topic => topic.Name));
-        foreach (CreateTopicsRequestTopic topic in request.Topics)
-            if (names[topic.Name] == 1) response.Topics.Add(Create(view, topic, random, quota, described, records));
+        var schedules = new ScheduleRules(view, mayWrite);
+        List<CreateTopicsRequestTopic> unique = request.Topics.FindAll(topic => names[topic.Name] == 1);
+        var results = new CreateTopicsResponseTopic[unique.Count];
+
+        // Schedule topics come last, because the request may create their targets, and Java's client sends the topics in any order.
+        foreach ((int index, CreateTopicsRequestTopic topic) in unique.Index().OrderBy(static one => NamesTarget(one.Item)))
+            results[index] = Create(view, topic, random, quota, described, schedules, records);
+        response.Topics.AddRange(results);
         if (records.Count > ControllerView.MaxRecordsPerOperation)
             return RefuseAll(request, "Unable to perform excessively large batch operation.");
         foreach (string name in request.Topics.Select(topic => topic.Name).Distinct(StringComparer.Ordinal))
@@ -32,9 +40,12 @@ internal static class TopicCreation
         return new(request.ValidateOnly ? [] : records, response);
     }
 
+    private static bool NamesTarget(CreateTopicsRequestTopic topic) =>
+        ScheduleSettings.ReadTarget(topic.Configs.FindLast(static config => config.Name == ScheduleSettings.Target)?.Value) is not null;
+
     private static CreateTopicsResponseTopic Create(
         ControllerView view, CreateTopicsRequestTopic topic, IRandomSource random, Func<int, bool>? quota, CreatedConfigs described,
-        List<MetadataRecord> into)
+        ScheduleRules schedules, List<MetadataRecord> into)
     {
         ApiError error = TopicNames.CheckNew(topic.Name, view.Image.Topics);
         if (error.IsFailure) return Refusal(topic.Name, error);
@@ -42,13 +53,17 @@ internal static class TopicCreation
             return Refusal(topic.Name, new(ErrorCode.InvalidConfig, $"Null value not supported for topic configs: {valueless.Name}"));
         Dictionary<string, string> configs = new(StringComparer.Ordinal);
         foreach (CreateTopicsRequestConfig config in topic.Configs) configs[config.Name] = config.Value!;
+        ScheduleSettings.AddRequired(before: ImmutableDictionary<string, string>.Empty, configs!);
         if (ConfigChangeValidation.Check(SettingScope.Topic, configs, view.Layers) is { IsFailure: true } invalid)
             return Refusal(topic.Name, invalid);
         error = topic.Assignments.Count > 0
             ? Assigned(view, topic, out List<PartitionImage> partitions)
             : Placed(view, topic, random, out partitions);
+        if (!error.IsFailure) error = schedules.Check(topic.Name, partitions.Count, configs);
         if (!error.IsFailure && quota?.Invoke(partitions.Count) == false) error = new(ErrorCode.ThrottlingQuotaExceeded);
-        return error.IsFailure ? Refusal(topic.Name, error) : Accept(view, topic, configs, partitions, random, described, into);
+        if (error.IsFailure) return Refusal(topic.Name, error);
+        schedules.OnAccepted(topic.Name, partitions.Count, configs);
+        return Accept(view, topic, configs, partitions, random, described, into);
     }
 
     private static CreateTopicsResponseTopic Accept(

@@ -19,7 +19,12 @@ public sealed class TopicDecisions
     /// </param>
     public ControllerResult<CreateTopicsResponse> Create(
         CreateTopicsRequest request, IRandomSource random, Func<int, bool>? quota = null) =>
-        TopicCreation.Decide(_controller.View, request, random, quota);
+        Create(request, random, quota, mayWrite: null);
+
+    /// <summary>Also asks <paramref name="mayWrite"/> whether the sender may write to the target of each schedule topic.</summary>
+    internal ControllerResult<CreateTopicsResponse> Create(
+        CreateTopicsRequest request, IRandomSource random, Func<int, bool>? quota, Func<string, bool>? mayWrite) =>
+        TopicCreation.Decide(_controller.View, request, random, quota, mayWrite);
 
     public ControllerResult<DeleteTopicsResponse> Delete(
         DeleteTopicsRequest request, short version, Func<int, bool>? quota = null, DeletionRights? rights = null) =>

@@ -29,7 +29,11 @@ internal static class KeepingRules
         view.Layers.Long(RetentionSetting) == 0 ? $"{RetentionSetting} is 0" : FindOldNode(view.Image.Cluster, featureVersion: 0);
 
     /// <summary>Names a node that lacks this version of <see cref="KeptTopicsImage.Feature"/>, or returns null.</summary>
-    public static string? FindOldNode(ClusterImage cluster, short featureVersion)
+    public static string? FindOldNode(ClusterImage cluster, short featureVersion) =>
+        FindOldNode(cluster, KeptTopicsImage.Feature, featureVersion);
+
+    /// <summary>Names a node that has not announced this version of one of Sluice's own features, or returns null.</summary>
+    public static string? FindOldNode(ClusterImage cluster, string feature, short featureVersion)
     {
         int[] unable =
         [
@@ -39,7 +43,7 @@ internal static class KeepingRules
         return unable.Length == 0 ? null : $"node {unable[0]} is registered with Apache Kafka or an earlier release of Sluice";
 
         bool Lacks(IReadOnlyDictionary<string, VersionRange> features) =>
-            !features.TryGetValue(KeptTopicsImage.Feature, out VersionRange versions) || versions.Max < featureVersion;
+            !features.TryGetValue(feature, out VersionRange versions) || versions.Max < featureVersion;
     }
 
     public static bool IsStaging(string name) => name.StartsWith(StagingPrefix, StringComparison.Ordinal);

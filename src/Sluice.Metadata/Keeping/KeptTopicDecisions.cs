@@ -4,6 +4,7 @@ using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 
@@ -43,7 +44,11 @@ internal sealed class KeptTopicDecisions(Controller.Controller controller)
         ApiError taken = request.HeldId.IsZero
             ? TopicNames.CheckNew(name, View.Image.Topics)
             : TopicHolds.CheckReplacement(View, request, name, rights);
-        return taken.IsFailure ? Refuse(taken) : Restore(topic, name, request.AcceptsLoss, quota);
+        if (taken.IsFailure) return Refuse(taken);
+        var schedules = new ScheduleRules(View, target => rights.OnTopic(AclOperation.Write, target));
+        return schedules.CheckRestored(name, topic.Configs) is { IsFailure: true } refused
+            ? Refuse(refused)
+            : Restore(topic, name, request.AcceptsLoss, quota);
     }
 
     /// <summary>Stores how transactions have ended. Only a producer's first one after the deletion can have records in the logs.</summary>

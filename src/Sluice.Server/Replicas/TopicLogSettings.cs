@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol.Validation;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Replicas.Relay;
@@ -56,8 +57,8 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
             RetentionMs = config.Long("retention.ms"),
             IsTiered = isTiered,
             ReplicatesThroughStore = config.Boolean(RelayTopics.Setting) && !TopicNames.IsInternal(topic),
-            ScheduleTarget = config.String("sluice.schedule.target")?.Trim() is { Length: > 0 } target ? target : null,
-            ScheduleDelayMs = config.Long("sluice.schedule.delay.ms"),
+            ScheduleTarget = ScheduleSettings.ReadTarget(config.String(ScheduleSettings.Target)),
+            ScheduleDelayMs = config.Long(ScheduleSettings.Delay),
             CopiesToRemote = isTiered && !config.Boolean("remote.log.copy.disable"),
             DeletesRemote = !isEnabled && config.Boolean("remote.log.delete.on.disable"),
             LocalRetentionBytes = config.Long("local.retention.bytes"),

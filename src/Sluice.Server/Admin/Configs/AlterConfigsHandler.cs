@@ -19,7 +19,7 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
     public override ApiKey Key => ApiKey.AlterConfigs;
 
     protected override ControllerResult<AlterConfigsResponse> Decide(ControllerTurn turn, AlterConfigsRequest request, short version) =>
-        turn.Controller.Configs.Replace(request, turn.IsDirect);
+        turn.Controller.Configs.Replace(request, turn.IsDirect, turn.MayWrite);
 
     protected override void Handle(RequestContext context, BrokerView view, AlterConfigsRequest request)
     {

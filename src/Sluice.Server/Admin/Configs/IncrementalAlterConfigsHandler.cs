@@ -21,7 +21,7 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
 
     protected override ControllerResult<IncrementalAlterConfigsResponse> Decide(ControllerTurn turn,
         IncrementalAlterConfigsRequest request, short version) =>
-        turn.Controller.Configs.Alter(request, turn.IsDirect);
+        turn.Controller.Configs.Alter(request, turn.IsDirect, turn.MayWrite);
 
     protected override void Handle(RequestContext context, BrokerView view, IncrementalAlterConfigsRequest request)
     {

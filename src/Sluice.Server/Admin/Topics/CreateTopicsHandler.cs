@@ -16,7 +16,7 @@ internal sealed class CreateTopicsHandler(MetadataDriver driver) : ControllerHan
     public override ApiKey Key => ApiKey.CreateTopics;
 
     protected override ControllerResult<CreateTopicsResponse> Decide(ControllerTurn turn, CreateTopicsRequest request, short version) =>
-        turn.Controller.Topics.Create(request, turn.Random, turn.PartitionQuota);
+        turn.Controller.Topics.Create(request, turn.Random, turn.PartitionQuota, turn.MayWrite);
 
     protected override int TimeoutMs(CreateTopicsRequest request) => request.TimeoutMs;
 

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Acls;
 using Sluice.Metadata.Audit;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
@@ -71,6 +72,9 @@ internal sealed class ControllerTurn
 
     /// <summary>A node that joins by itself would take back each vote that the controller has taken from it.</summary>
     private bool AreVotersManaged => VoterDecisions.IsEnabled(Controller.View);
+
+    /// <summary>True if the sender may write to a topic, which it must to make that topic the target of a schedule topic.</summary>
+    public bool MayWrite(string topic) => Access.IsAllowed(AclOperation.Write, AclResourceType.Topic, topic);
 
     /// <summary>True if the log could name the voters with this <c>kraft.version</c>.</summary>
     public bool CanRaiseKRaftVersion(short version) => _node.CanRaiseKRaftVersion(version);

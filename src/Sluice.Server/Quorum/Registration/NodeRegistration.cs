@@ -1,6 +1,7 @@
 using System.Net;
 using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Settings;
 
@@ -44,6 +45,7 @@ internal sealed class NodeRegistration(
         }
 
         request.Features.Add(new() { Name = KeptTopicsImage.Feature, MaxSupportedVersion = KeptTopicsImage.VersionWithHolds });
+        request.Features.Add(new() { Name = ScheduleSettings.Feature });
         return request;
     }
 
@@ -81,6 +83,7 @@ internal sealed class NodeRegistration(
         }
 
         request.Features.Add(new() { Name = KeptTopicsImage.Feature, MaxSupportedVersion = KeptTopicsImage.VersionWithHolds });
+        request.Features.Add(new() { Name = ScheduleSettings.Feature });
         return request;
     }
 
