@@ -90,6 +90,9 @@ internal sealed record Area(string Name, string Project, string Files, params Te
             "queues", "Sluice.Hosting", "Listeners/(ShareStart|ShareGroupSettings|DroppedJobs|HeldRecord)",
             new TestGroup("Sluice.ApplicationTests", "Sluice.ApplicationTests.Hosts.QueueDefaultsTests"),
             new TestGroup("Sluice.ApplicationTests", "Sluice.ApplicationTests.Hosts.QueueStartTests")),
+        new("schedules", "Sluice.Metadata", "Scheduling/", Pure("Sluice.Tests.Metadata.Scheduling")),
+        new("schedules", "Sluice.Coordination", "Scheduling/", Server("Scheduling")),
+        new("schedules", "Sluice.Server", "Scheduling/|Produce/ScheduleAdmission", Server("Scheduling")),
         new("outbox", "Sluice.Outbox", OutboxFiles, Outbox("RuleTests")),
         new(
             "outbox", "Sluice.Outbox.EntityFrameworkCore", @"ContextEvents|Outbox\w*Interceptor|EventList|EventFate|LostChanges",

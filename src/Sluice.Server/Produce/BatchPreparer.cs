@@ -7,6 +7,7 @@ using Sluice.Server.Produce.Schemas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Requests;
 using Sluice.Server.Runtime;
+using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Produce;
 
@@ -106,7 +107,9 @@ internal static class BatchPreparer
         Span<byte> bytes = operation.Context.Frame.Span.Slice(slot.RecordsStart, slot.RecordsLength);
         var cost = new RecompressionCost(slot.Header.Codec, bytes.Length, partition.Rules.Batches);
         if (cost.ExpectedWork > workLimit) return null;
-        RequestSchemas? schemas = BeginSchemas(operation, partition, nowMs);
+        LogSettings topic = partition.Rules.Log;
+        bool isScheduleTopic = topic.ScheduleTarget is not null;
+        RequestSchemas? schemas = isScheduleTopic ? null : BeginSchemas(operation, partition, nowMs);
         BatchRules rules = partition.Rules.Batches with
         {
             MaxMessageBytes = Math.Min(partition.Rules.Batches.MaxMessageBytes, partition.Directory?.MaxBatchBytes ?? int.MaxValue),
@@ -128,6 +131,7 @@ internal static class BatchPreparer
             schemas.Postpone(ref slot, unknown);
             return work;
         }
+        if (isScheduleTopic && check.IsAccepted && !operation.Schedules!.TryAdmit(operation, ref slot, topic, scratch, nowMs)) return work;
         if (check.IsAccepted && check.NeedsRecompression)
         {
             if (bytes.Length > maxBytes) return null;

@@ -21,6 +21,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
 {
     private readonly AllowedSchemas _schemas = new(seams);
     private readonly RefusedBatchLog _refused = new(seams.Loggers.Logs);
+    private readonly ScheduleAdmission _schedules = new(published, transactions.Services.Memory);
     private readonly MemoryAccount _unconfirmed = transactions.Services.Memory.UnconfirmedBatches;
     private readonly ProducerIdQuota? _producerIds = ProducerIdQuota.Create(published.Current.Settings);
 
@@ -32,7 +33,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
     {
         ProduceOperation operation = loop.Produces.Rent();
         operation.Begin(context, published);
-        (operation.AllowedSchemas, operation.RefusedBatchLog) = (_schemas, _refused);
+        (operation.AllowedSchemas, operation.RefusedBatchLog, operation.Schedules) = (_schemas, _refused, _schedules);
         try
         {
             ProduceRequestParser.Parse(ref body, context.ApiVersion, operation);

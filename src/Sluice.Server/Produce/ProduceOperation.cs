@@ -1,5 +1,6 @@
 using Sluice.Base.Lanes;
 using Sluice.Protocol.Errors;
+using Sluice.Protocol.Records;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Activity;
@@ -56,6 +57,8 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     public AllowedSchemas? AllowedSchemas { get; set; }
 
     public RefusedBatchLog? RefusedBatchLog { get; set; }
+
+    public ScheduleAdmission? Schedules { get; set; }
 
     /// <summary>Null until the operation has served a topic that demands a schema.</summary>
     public RequestSchemas? Schemas { get; set; }
@@ -119,6 +122,14 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         foreach (ref ProducePartition slot in Slots) slot.Refuse(error);
     }
 
+    /// <summary>Refuses a batch because of these records. It logs the reason, because older clients show only the code.</summary>
+    public void RefuseRecords(ref ProducePartition slot, ErrorCode error, IReadOnlyList<RecordProblem> problems)
+    {
+        RefusedBatchLog?.Write(Context, slot.Partition!.Name, error, problems[0].Message);
+        slot.Refuse(error, problems[0].Message);
+        slot.RecordErrors = problems;
+    }
+
     /// <summary>Returns true if a batch has grown, because its topic wants another codec.</summary>
     public bool HasGrown()
     {
@@ -140,6 +151,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             Header = slot.Header,
             VerificationGuard = slot.VerificationGuard,
             NeedsKnownProducer = slot.FollowsUnconfirmed,
+            MustBeDuplicate = slot.ProblemsUnlessDuplicate is not null,
         };
     }
 
@@ -165,6 +177,10 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         else if (batch.IsDuplicate && batch.Header.IsTransactional && MayLackMarker(outcome))
         {
             result.Refuse(ErrorCode.NotLeaderOrFollower);
+        }
+        else if (batch.Error == ErrorCode.PolicyViolation && result.ProblemsUnlessDuplicate is { } problems)
+        {
+            RefuseRecords(ref result, batch.Error, problems);
         }
         else if (batch.Error != ErrorCode.None)
         {

@@ -53,6 +53,9 @@ internal struct ProducePartition
     /// <summary>The invalid records, if the batch was refused because of single records.</summary>
     public IReadOnlyList<RecordProblem>? RecordErrors;
 
+    /// <summary>If this is set, the log accepts the batch only as a duplicate. See <see cref="ScheduleAdmission"/>.</summary>
+    public IReadOnlyList<RecordProblem>? ProblemsUnlessDuplicate;
+
     /// <summary>A message for people, or null if the error code says enough.</summary>
     public string? ErrorMessage;
 

@@ -38,6 +38,8 @@ internal static class ProduceRefusals
             if (slot.Error != ErrorCode.None) continue;
             if (!view.AccessOf(operation.Context).AllowsExtra(slot.Partition!.Name.Topic)) slot.Refuse(ErrorCode.TopicAuthorizationFailed);
             else if (slot.RecordsLength <= 0) slot.Refuse(ErrorCode.InvalidRecord);
+            else if (slot.Partition.Rules.Log.ScheduleTarget is { } target)
+                _ = ScheduleAdmission.CheckPermission(operation, view, ref slot, target);
         }
         RefuseUnwritable(operation);
     }

@@ -24,6 +24,9 @@ public struct BatchAppend
     /// <summary>The batch before it may have been refused, so this one must continue a sequence that the log knows.</summary>
     public bool NeedsKnownProducer;
 
+    /// <summary>The batch has a producer id, and gets POLICY_VIOLATION in place of being appended. A duplicate still succeeds.</summary>
+    internal bool MustBeDuplicate;
+
     /// <summary>Producers have written to another log since this offset, so the sequences before it don't count.</summary>
     internal long SequencesBeginAt;
 

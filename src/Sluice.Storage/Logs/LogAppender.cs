@@ -150,6 +150,7 @@ internal sealed class LogAppender(LogState state)
         info.SequencesBeginAt = batch.SequencesBeginAt;
         info.VerificationGuard = batch.VerificationGuard;
         info.NeedsKnownProducer = batch.NeedsKnownProducer;
+        info.MustBeDuplicate = batch.MustBeDuplicate;
         info.TransactionVersion = batch.TransactionVersion;
         if (batch.Header.IsControl) ProducerBatches.ReadMarker(in batch.Header, batch.Bytes.Span, ref info);
         var original = default(BatchMetadata);

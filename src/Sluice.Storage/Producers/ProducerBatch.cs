@@ -17,5 +17,6 @@ internal struct ProducerBatch
     public short TransactionVersion;
     public bool IsTransactional;
     public bool NeedsKnownProducer;
+    public bool MustBeDuplicate;
     public MarkerKind Marker;
 }

@@ -47,6 +47,7 @@ internal static class SequenceAndEpochChecks
             // librdkafka abort and raise its epoch; OUT_OF_ORDER_SEQUENCE_NUMBER would end the producer.
             if (!isInSequence)
                 return ReusesEndedTransaction(in data, in batch) ? ErrorCode.UnknownProducerId : ErrorCode.OutOfOrderSequenceNumber;
+            if (batch.MustBeDuplicate) return ErrorCode.PolicyViolation;
         }
 
         return data.InTransaction && !batch.IsTransactional ? ErrorCode.InvalidTxnState : ErrorCode.None;

@@ -33,6 +33,7 @@ internal static class ApiNeeds
     private static ApiRules? OfTopics(ApiKey key) => key switch
     {
         // AlterConfigs is needed only for a mirror's batches, which keep their offsets.
+        // A schedule topic also needs Write on its target, both here and in the requests that set the target.
         ApiKey.Produce => new(Essential, Counted, [Each(Write, Topic), Each(Write, TransactionalId), Extra(AlterConfigs, Topic)]),
         // One of them is enough: the first for a transactional producer, and the second or the third, on any topic, for others.
         ApiKey.InitProducerId =>

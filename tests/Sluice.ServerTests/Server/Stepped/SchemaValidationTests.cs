@@ -239,30 +239,4 @@ public sealed class SchemaValidationTests
 
     private ProduceResponsePartitionResponse[] Receive() =>
         [.. _client.Receive<ProduceResponse>(ApiKey.Produce, SteppedRequests.ProduceVersion).Responses[0].PartitionResponses];
-
-    private sealed class FakeRegistry : ISchemaLookup
-    {
-        private readonly Queue<Action> _answers = new();
-
-        public HashSet<(string Subject, SchemaId Id)> Versions { get; } = [];
-
-        public List<SchemaQuestion> Asked { get; } = [];
-
-        public bool IsSilent { get; set; }
-
-        public string? Problem { get; set; }
-
-        public void Ask(SchemaQuestion question, Action<SchemaAnswer> onAnswer)
-        {
-            Asked.Add(question);
-            string subject = question.SubjectsFor(["shop.Order"])[0];
-            _answers.Enqueue(() => onAnswer(new SchemaAnswer(Versions.Contains((subject, question.Id)), subject, Problem)));
-            if (!IsSilent) AnswerAll();
-        }
-
-        public void AnswerAll()
-        {
-            while (_answers.TryDequeue(out Action? answer)) answer();
-        }
-    }
 }
