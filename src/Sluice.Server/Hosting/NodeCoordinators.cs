@@ -4,9 +4,11 @@ using Sluice.Base.Lanes;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Groups;
 using Sluice.Server.Metrics;
+using Sluice.Server.Produce.Schemas;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
+using Sluice.Server.Scheduling;
 using Sluice.Server.Settings;
 using Sluice.Server.Shares;
 using Sluice.Server.Shares.States;
@@ -54,6 +56,26 @@ internal static class NodeCoordinators
     public static ShareCoordinator CreateShareStates(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(
         parts.Groups.Lanes, parts.Groups.Services with { CommitTimeoutMs = settings.Int("share.coordinator.write.timeout.ms") },
         CreateLinks("share-states", settings, seams, parts), parts.TopicCreation);
+
+    public static ScheduledDelivery CreateSchedules(
+        BrokerSettings settings, NodeSeams seams, NodeParts parts, Action<Lane, Exception> fault)
+    {
+        var loop = parts.Network.Loops[^1];
+        var services = new ScheduleServices
+        {
+            View = parts.View,
+            Node = parts.Groups.Services,
+            Loop = loop,
+            Producer = new BrokerProducer(CreateLinks("schedules", settings, seams, parts), parts.Groups.Services, loop),
+            ProducerIds = parts.Transactions.Node.ProducerIds,
+            Schemas = new AllowedSchemas(seams),
+            IndexMemory = seams.Memory.ScheduledRecords,
+            ReadAheadMemory = seams.Memory.ScheduleReadAhead,
+        };
+        var delivery = new ScheduledDelivery(seams.Scheduler, services, fault);
+        seams.Standing.FindScheduleFaults = delivery.FindProblems;
+        return delivery;
+    }
 
     public static EndRequests CreateEndRequests(BrokerSettings settings, NodeSeams seams, NodeParts parts) =>
         new(CreateLinks("metrics", settings, seams, parts), parts.Network.Loops[0]);

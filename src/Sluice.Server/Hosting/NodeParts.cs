@@ -18,6 +18,7 @@ using Sluice.Server.Replicas.Repair;
 using Sluice.Server.Replicas.Tiering;
 using Sluice.Server.Requests;
 using Sluice.Server.Runtime;
+using Sluice.Server.Scheduling;
 using Sluice.Server.Settings;
 using Sluice.Server.Shares;
 using Sluice.Server.Shares.States;
@@ -66,6 +67,7 @@ internal sealed class NodeParts
         Groups.ChangeShareStates = ShareStates.Change;
         Sharing = NodeCoordinators.CreateSharing(seams, this);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
+        Schedules = NodeCoordinators.CreateSchedules(settings, seams, this, events.OnLaneFailed);
         Ends = NodeCoordinators.CreateEndRequests(settings, seams, this);
         if (settings.IsController)
         {
@@ -99,6 +101,8 @@ internal sealed class NodeParts
     public ShareDelivery Sharing { get; }
 
     public ShareCoordinator ShareStates { get; }
+
+    public ScheduledDelivery Schedules { get; }
 
     public AutoTopicCreation TopicCreation { get; }
 

@@ -30,7 +30,9 @@ internal static class NodeReplicas
                 parts.Groups.OnLeadershipChanged(partition);
                 parts.Transactions.OnLeadershipChanged(partition);
                 parts.ShareStates.OnLeadershipChanged(partition);
+                parts.Schedules.Follow(partition);
             },
+            OnScheduleChanged = partition => parts.Schedules.Follow(partition),
             RequestFlush = parts.RequestFlush,
             Standing = seams.Standing,
             Io = seams.Io,
@@ -97,6 +99,7 @@ internal static class NodeReplicas
                     parts.Groups.OnImageApplied(image, deleted);
                     parts.Transactions.OnImageApplied(image);
                     parts.ShareStates.OnImageApplied(image);
+                    parts.Schedules.OnImageApplied();
                 },
             },
             IsRegistered = image => parts.Lifecycle.IsRegisteredIn(image),

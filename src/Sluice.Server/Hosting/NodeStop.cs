@@ -38,6 +38,8 @@ internal sealed class NodeStop(
             "They watch the lanes that end next."),
         new("stop tiering, relay and repairs", "repair", static (stop, next) => stop.StopCopies(next),
             "Repairs close their connections while the loops still run. Calls to a store are not waited for."),
+        new("stop scheduled delivery", "scheduler", static (stop, next) => stop.Parts.Schedules.Stop(next),
+            "It reads the logs, and writes through a loop. The next leader repeats a delivery that is in flight."),
         new("close fetchers and peers", "replicas", static (stop, next) => stop.ClosePeers(next),
             "The connections of followers and coordinators belong to the loops."),
         new("stop the loops", "processor-N", static (stop, next) => stop.OnLoops(stop.StopLoop, next),

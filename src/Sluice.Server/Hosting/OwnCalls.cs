@@ -8,6 +8,7 @@ using Sluice.Server.Admin.Topics;
 using Sluice.Server.Network.Authorization;
 using Sluice.Server.Replicas.Repair;
 using Sluice.Server.Requests;
+using Sluice.Server.Scheduling;
 using Sluice.Server.Shares.DeadLetters;
 using static Sluice.AclOperation;
 using static Sluice.AclResourceType;
@@ -89,6 +90,10 @@ internal static class OwnCalls
         new("start or cancel a scrub", ApiKey.AlterReplicaLogDirs, "Repair KnowsRepair RepairErrorCode", [Request(Alter, Cluster)])
         {
             Route = ToRepairs(static action => action != RepairAction.None),
+        },
+        new("list scheduled records", ApiKey.DescribeProducers, "Scheduled", [Each(Read, Topic)])
+        {
+            Route = To<ListScheduledHandler, DescribeProducersRequest>(static request => request.Scheduled.IsWanted),
         },
         new("give up dead letters", ApiKey.DeleteShareGroupOffsets, "GiveUp GivenUpCount", [Request(Delete, Group), Each(Read, Topic)])
         {

@@ -1,11 +1,14 @@
 using Sluice.Server.Admin.Topics;
 using Sluice.Server.Requests;
 using Sluice.Server.Runtime;
+using Sluice.Server.Scheduling;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Hosting;
 
-/// <summary>Lists the APIs that say in which log directories the replicas are, and whether they are sound.</summary>
+/// <summary>
+/// Lists the APIs that say in which log directories the replicas are, whether they are sound, and what they have scheduled.
+/// </summary>
 internal static class ReplicaApis
 {
     public static RequestHandler[] All(NodeParts parts, IReadOnlyList<LogDirectory> directories, BlockingPool pool)
@@ -14,6 +17,7 @@ internal static class ReplicaApis
         return
         [
             new AlterReplicaLogDirsHandler(directories, parts.Mover, pool.Requests),
+            new ListScheduledHandler(() => parts.Schedules),
             new RepairHandler(parts.Repairs, parts.Scrubber),
             new DescribeLogDirsHandler(
                 directories, parts.Housekeeping.Spaces, storage, parts.Sharing.Letters, () => parts.Network.Loops, parts.Traffic, pool),

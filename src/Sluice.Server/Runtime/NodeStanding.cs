@@ -68,6 +68,9 @@ internal sealed class NodeStanding
     /// <summary>The same for other clusters in the store's folder.</summary>
     public Func<IEnumerable<NodeFinding>>? FindStoreFaults { get; set; }
 
+    /// <summary>The same for the schedule topics that this node leads.</summary>
+    public Func<IEnumerable<NodeFinding>>? FindScheduleFaults { get; set; }
+
     public void SetFindings(ImmutableArray<NodeFinding> findings) => _findings = [.. findings];
 
     /// <summary>Leaves out the sick brokers while no controller would ever restore them.</summary>
@@ -96,6 +99,16 @@ internal sealed class NodeStanding
     /// </summary>
     public long TimestampTimeMs(Instant now, long nowMs) =>
         IsClockWrong ? AgreedTimeMs(now, nowMs) : Math.Max(nowMs, AgreedTimeMs(now, nowMs));
+
+    /// <summary>
+    /// Returns the time by which scheduled records are due. A record must never be early, so this is the earlier of this node's time and
+    /// the majority's, with no tolerance. Only a clock that is known to be wrong is ignored.
+    /// </summary>
+    public long DeliveryTimeMs(Instant now, long nowMs)
+    {
+        if (IsClockWrong && AgreedLeadMs is { } agreedLeadMs) return now.Milliseconds + agreedLeadMs;
+        return (AgreedLeadMs ?? EarliestLeadMs) is { } leadMs ? Math.Min(nowMs, now.Milliseconds + leadMs) : nowMs;
+    }
 
     /// <summary>
     /// Returns why the node is not ready by its own findings, or null. Only what it sees of itself counts. If a closed port did, an

@@ -149,10 +149,15 @@ internal sealed partial class Partition
     /// <summary>Applies changed settings of the topic.</summary>
     public void Configure(LogSettings settings)
     {
-        using var held = _lock.EnterScope();
-        _rules = new TopicRules(settings);
-        if (_log is not null) _log.Settings = settings;
-        if (_leader is not null) _leader.MinInSyncReplicas = settings.MinInSyncReplicas;
+        bool concernsSchedule = (settings.ScheduleTarget ?? _rules.Log.ScheduleTarget) is not null;
+        using (_lock.EnterScope())
+        {
+            _rules = new TopicRules(settings);
+            if (_log is not null) _log.Settings = settings;
+            if (_leader is not null) _leader.MinInSyncReplicas = settings.MinInSyncReplicas;
+        }
+
+        if (concernsSchedule) Services.OnScheduleChanged?.Invoke(this);
     }
 
     /// <summary>

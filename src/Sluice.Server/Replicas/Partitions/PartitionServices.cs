@@ -23,6 +23,9 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
     /// </summary>
     public Action<Partition>? OnLeadershipChanged { get; init; }
 
+    /// <summary>Called without the lock when the settings have changed of a topic that is or was a schedule topic.</summary>
+    public Action<Partition>? OnScheduleChanged { get; init; }
+
     /// <summary>Asks for a flush of the whole log of a partition. Called on any lane and without a lock.</summary>
     public Action<Partition>? RequestFlush { get; init; }
 

@@ -135,7 +135,7 @@ internal sealed class LetterWriter(SharePartitionHost host, ServedShareGroup gro
             int size = bytes.Length;
             Board.Count(group.Id, new(Requests: 1));
             NoteObstacle($"The in-sync replicas of {letters.Target.Partition} have not confirmed them yet.", isPassing: true);
-            Loop.States.Letters.Store(letters.Target, bytes, error => OnStored(letters, size, error));
+            Loop.States.Letters.Store(letters.Target.Partition, letters.Target.TopicId, bytes, error => OnStored(letters, size, error));
         }
     }
 

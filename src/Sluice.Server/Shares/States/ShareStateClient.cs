@@ -32,7 +32,7 @@ internal sealed class ShareStateClient(ShareCoordinator coordinator, AutoTopicCr
 
     public LogEndRequests LogEnds { get; } = new(coordinator.Links, loop);
 
-    public LetterRequests Letters { get; } = new(coordinator.Links, coordinator.Services, loop);
+    public BrokerProducer Letters { get; } = new(coordinator.Links, coordinator.Services, loop);
 
     /// <summary>Lets a share partition begin anew. With a start offset of −1, its leader chooses where.</summary>
     public void Initialize(ShareKey key, int stateEpoch, long startOffset, Action<ShareStateResult> onDone) =>

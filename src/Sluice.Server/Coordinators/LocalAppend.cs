@@ -2,24 +2,30 @@ using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Protocol.Records;
-using Sluice.Server.Coordinators;
+using Sluice.Replication.Isr;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Logs;
 
-namespace Sluice.Server.Shares.DeadLetters;
+namespace Sluice.Server.Coordinators;
 
 /// <summary>
-/// Appends dead letters to a partition that this node leads, and waits as a producer with acks=all does. The node sends itself no request,
-/// because it may not reach the address that it advertises.
+/// Appends a batch of this broker to a partition that it leads, and waits as a producer with acks=all does. The node sends itself no
+/// request, because it may not reach the address that it advertises.
 /// </summary>
-internal sealed class LetterAppend(Partition partition, CoordinatorServices services, ProcessorLoop loop, Action<ErrorCode> onDone)
+internal sealed class LocalAppend(Partition partition, CoordinatorServices services, ProcessorLoop loop, Action<ErrorCode> onDone)
     : PartitionWork, ILaneWork
 {
     private NativeBuffer? _buffer;
     private BatchAppend _append;
     private AppendOutcome _outcome;
     private ErrorCode _error = ErrorCode.KafkaStorageError; // if there is no log, or the append throws
+
+    /// <summary>
+    /// If this is set, the batch is the leader's own bookkeeping. It is appended only during this leadership, and
+    /// <c>max.message.bytes</c> doesn't apply to it.
+    /// </summary>
+    public PartitionLeader? Leadership { get; init; }
 
     public void Begin(byte[] batch)
     {
@@ -37,6 +43,13 @@ internal sealed class LetterAppend(Partition partition, CoordinatorServices serv
 
     public override void Run(PartitionLog log, Lane current)
     {
+        // A new leadership begins under the writer token, so none can begin between this check and the append.
+        if (Leadership is not null && !ReferenceEquals(Leadership, partition.Leader))
+        {
+            _error = ErrorCode.NotLeaderOrFollower;
+            return;
+        }
+
         var wake = new WakeList();
         try
         {
@@ -57,7 +70,8 @@ internal sealed class LetterAppend(Partition partition, CoordinatorServices serv
     {
         if (partition.CheckLeader() is var error and not ErrorCode.None) return error;
         if (partition.RefusesForSpace()) return ErrorCode.KafkaStorageError;
-        if (bytes > partition.Rules.Log.MaxMessageBytes || bytes > partition.Directory?.MaxBatchBytes) return ErrorCode.MessageTooLarge;
+        bool exceedsTopicLimit = Leadership is null && bytes > partition.Rules.Log.MaxMessageBytes;
+        if (exceedsTopicLimit || bytes > partition.Directory?.MaxBatchBytes) return ErrorCode.MessageTooLarge;
         return partition.HasEnoughInSync ? ErrorCode.None : ErrorCode.NotEnoughReplicas;
     }
 

@@ -1,0 +1,86 @@
+using Sluice.Base;
+using Sluice.Protocol.Compression;
+using Sluice.Protocol.Records;
+
+namespace Sluice.Coordination.Scheduling;
+
+/// <summary>Builds a batch that the leader of a schedule topic writes: delivered records for the target, or notes and copies.</summary>
+internal sealed class ScheduleBatch(in RecordBatchSettings settings) : IDisposable
+{
+    /// <summary>A record that is later than this gets the current time, because the target's retention could delete it unread.</summary>
+    public const long MaxTimestampAgeMs = 60_000;
+
+    private readonly RecordBatchBuilder _builder = new(in settings);
+    private readonly BoundedBuffer _headers = new(int.MaxValue);
+
+    public bool IsEmpty => _builder.RecordCount == 0;
+
+    /// <summary>Returns the timestamp of a delivered record.</summary>
+    /// <param name="dueMs">When the record was due.</param>
+    /// <param name="timeMs">The cluster's agreed time.</param>
+    /// <param name="beforeMaxMs">The target's <c>message.timestamp.before.max.ms</c>. Half of it is left for the way to the target.</param>
+    public static long TimestampOf(long dueMs, long timeMs, long beforeMaxMs)
+    {
+        bool isRecent = dueMs <= timeMs && timeMs - dueMs <= Math.Min(MaxTimestampAgeMs, beforeMaxMs / 2);
+        return isRecent ? dueMs : timeMs;
+    }
+
+    /// <summary>Adds a record for the target, without the headers of scheduling.</summary>
+    public void AddDelivered(in RecordReader record, long timestampMs)
+    {
+        int count = 0;
+        _headers.Clear();
+        for (RecordHeaderReader headers = record.Headers; headers.Read();)
+        {
+            if (ScheduleHeaders.IsScheduling(headers.Key)) continue;
+            WriteHeader(headers.Key, headers.Value, headers.ValueIsNull);
+            count++;
+        }
+
+        _builder.AppendWithHeaders(timestampMs, in record, _headers.Written, count);
+    }
+
+    /// <summary>Adds a copy of a pending record, which has all of the original's headers and a <see cref="CopyMark"/>.</summary>
+    public void AddCopy(in RecordReader record, in PendingRecord pending, long timeMs)
+    {
+        long originalMs = record.Timestamp;
+        int count = 1;
+        _headers.Clear();
+        for (RecordHeaderReader headers = record.Headers; headers.Read();)
+        {
+            if (headers.Key.SequenceEqual(ScheduleHeaders.CopyName))
+            {
+                if (CopyMark.TryRead(headers.Value, out CopyMark earlier)) originalMs = earlier.TimestampMs;
+                continue;
+            }
+
+            WriteHeader(headers.Key, headers.Value, headers.ValueIsNull);
+            count++;
+        }
+
+        Span<byte> mark = stackalloc byte[CopyMark.Size];
+        new CopyMark(pending.Origin, pending.Location, originalMs).Write(mark);
+        WriteHeader(ScheduleHeaders.CopyName, mark, isNull: false);
+        _builder.AppendWithHeaders(timeMs, in record, _headers.Written, count);
+    }
+
+    public void AddNote(ScheduleNote note, long timeMs) =>
+        _builder.Append(timeMs, key: null, note.ToValue(), new RecordHeader("sluice-schedule-note", []));
+
+    public byte[] Build() => _builder.Build();
+
+    public void Dispose()
+    {
+        _builder.Dispose();
+        _headers.Dispose();
+    }
+
+    private void WriteHeader(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, bool isNull)
+    {
+        Check.That(_headers.TryReserve(name.Length + value.Length + (2 * Varint.MaxSize32)));
+        _headers.Advance(Varint.WriteInt32(_headers.Free, name.Length));
+        _headers.TryWrite(name);
+        _headers.Advance(Varint.WriteInt32(_headers.Free, isNull ? -1 : value.Length));
+        _headers.TryWrite(value);
+    }
+}

@@ -1,0 +1,179 @@
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Coordination.Scheduling;
+using Sluice.Protocol;
+using Sluice.Server.Replicas;
+using Sluice.Server.Replicas.Partitions;
+
+namespace Sluice.Server.Scheduling;
+
+/// <summary>
+/// Runs scheduled delivery for one partition during one leadership. Each turn notes the time and the log's ends, replays the log up to
+/// those ends, and then lets <see cref="ScheduleCycle"/> act as of that time. So a cancellation that was stable before a record's due time
+/// always takes effect. Owned by the scheduler's lane.
+/// </summary>
+internal sealed class PartitionScheduler : LaneTimer, ILaneWork
+{
+    /// <summary>
+    /// The wall clock can jump, and the target can change, so a scheduler with work to do looks again at least this often.
+    /// </summary>
+    private const int MaxSleepMs = 1_000;
+
+    private const int ReadRetryMs = 1_000;
+    private const int MemoryRetryMs = 30_000;
+
+    private readonly ScheduleServices _services;
+    private readonly ScheduleLog _log;
+    private readonly Lane _lane;
+    private readonly ScheduleCycle _cycle;
+    private readonly CommitWaiter _waiter;
+    private readonly List<ScheduleListing> _listings = [];
+    private volatile ScheduleReading? _reading;
+    private ScheduleReplay? _replay;
+    private (ScheduleLogEnds Ends, long TimeMs, int Listings)? _goal;
+    private Instant _readAgainAt;
+    private bool _isQueued;
+    private bool _isClosed;
+
+    public PartitionScheduler(ScheduleServices services, ScheduleLog log, Lane lane)
+    {
+        (_services, _log, _lane) = (services, log, lane);
+        _cycle = new ScheduleCycle(services, log, lane, Wake);
+        _waiter = new CommitWaiter(this, lane);
+    }
+
+    public ScheduleLog Log => _log;
+
+    /// <summary>Null while the topic has no target. Any lane may read it.</summary>
+    public ScheduleReading? Reading => _reading;
+
+    private bool IsPaused => _log.Partition.Rules.Log.ScheduleTarget is null;
+
+    /// <summary>Gives the scheduler another turn soon.</summary>
+    public void Wake()
+    {
+        if (_isQueued || _isClosed) return;
+        _isQueued = true;
+        _lane.ContinueInNextStep(this);
+    }
+
+    /// <summary>Answers when the replay has reached all that is committed now.</summary>
+    public void List(ScheduleListing listing)
+    {
+        if (_replay is { IsLoaded: true } && _lane.Now >= _readAgainAt) _listings.Add(listing);
+        else listing.Refuse(ErrorCode.CoordinatorLoadInProgress, _cycle.Obstacle?.Cause ?? "The leader is loading the pending records.");
+        Wake();
+    }
+
+    public void Close()
+    {
+        _isClosed = true;
+        _lane.Disarm(this);
+        _log.Partition.StopWaiting(_waiter);
+        Unload(ErrorCode.NotLeaderOrFollower);
+    }
+
+    public override void Fire(Lane lane) => Wake();
+
+    public void Run(Lane lane)
+    {
+        _isQueued = false;
+        if (_isClosed || _log.ReadEnds() is not { } ends) return;
+        try
+        {
+            TakeTurn(ends);
+        }
+        catch (OutOfMemoryException)
+        {
+            OnReadFailed(ScheduleObstacle.NoMemory);
+        }
+
+        _reading = IsPaused ? null : _cycle.Describe(_replay, ReadTime());
+    }
+
+    private long ReadTime() => _services.Node.Standing.DeliveryTimeMs(_lane.Now, _lane.NowMs);
+
+    private void TakeTurn(ScheduleLogEnds ends)
+    {
+        // A delivery that has begun is finished even after the target was removed. A standby would otherwise deliver it again.
+        bool hasWorkInFlight = _replay is { } current && (current.State.Unfinished is not null || !_cycle.IsSettled(current));
+        if (IsPaused && !hasWorkInFlight)
+        {
+            Unload(ErrorCode.InvalidTopicException);
+            return;
+        }
+
+        if (_lane.Now < _readAgainAt)
+        {
+            _lane.Arm(this, Instant.Min(_readAgainAt, _lane.Now.PlusMs(MaxSleepMs)));
+            return;
+        }
+
+        if (_replay?.IsOutdated(ends) == true) Unload(ErrorCode.CoordinatorLoadInProgress);
+        _replay ??= new ScheduleReplay(_services, _log, ends, _lane, _cycle.OnAnswer);
+        _goal ??= (ends, ReadTime(), _listings.Count);
+
+        (ScheduleLogEnds goal, long timeMs, int listings) = _goal.Value;
+        if (!_replay.HasReached(goal) && _replay.Continue(goal) is { } obstacle) OnReadFailed(obstacle);
+        else if (_replay.HasReached(goal)) OnCaughtUp(_replay, goal, timeMs, listings);
+        else Wake();
+    }
+
+    private void OnCaughtUp(ScheduleReplay replay, ScheduleLogEnds goal, long timeMs, int listings)
+    {
+        _goal = null;
+        replay.IsLoaded |= _cycle.IsSettled(replay);
+        for (int i = 0; i < listings; i++) _listings[i].Answer(replay, timeMs, _cycle.Obstacle);
+        _listings.RemoveRange(0, listings);
+
+        Instant next = _cycle.Act(replay, goal, timeMs, ReadTime());
+        if (next <= _lane.Now || _listings.Count > 0) Wake();
+        else if (next == Instant.Never) _lane.Disarm(this);
+        else _lane.Arm(this, Instant.Min(next, NextWholeSleep()));
+
+        if (_waiter.IsWaiting) return;
+        _waiter.IsWaiting = _log.Partition.TryWait(_waiter, isFollower: false, goal.Committed);
+        if (!_waiter.IsWaiting) Wake();
+    }
+
+    /// <summary>All partitions wake up together, so that the lane's thread doesn't wake up for each of them.</summary>
+    private Instant NextWholeSleep() => _lane.Now.PlusMs(MaxSleepMs - (_lane.Now.Milliseconds % MaxSleepMs));
+
+    private void OnReadFailed(ScheduleObstacle obstacle)
+    {
+        bool lacksMemory = obstacle == ScheduleObstacle.NoMemory;
+        if (lacksMemory) Unload(ErrorCode.CoordinatorLoadInProgress);
+        else DropGoal(ErrorCode.CoordinatorLoadInProgress);
+        _cycle.Report(obstacle);
+        _readAgainAt = _lane.Now.PlusMs(lacksMemory ? MemoryRetryMs : ReadRetryMs);
+        Wake();
+    }
+
+    private void Unload(ErrorCode errorOfListings)
+    {
+        DropGoal(errorOfListings);
+        _replay?.Dispose();
+        (_replay, _reading) = (null, null);
+    }
+
+    private void DropGoal(ErrorCode errorOfListings)
+    {
+        foreach (ScheduleListing listing in _listings) listing.Refuse(errorOfListings, message: null);
+        _listings.Clear();
+        _goal = null;
+    }
+
+    /// <summary>Wakes the scheduler when the high watermark moves.</summary>
+    private sealed class CommitWaiter(PartitionScheduler scheduler, Lane lane) : VisibleBytesWaiter(lane)
+    {
+        public bool IsWaiting { get; set; }
+
+        public override bool OnVisibleBytes(int bytes) => true;
+
+        public override void Run(Lane current)
+        {
+            IsWaiting = false;
+            scheduler.Wake();
+        }
+    }
+}

@@ -1,0 +1,198 @@
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Coordination.Scheduling;
+using Sluice.Protocol;
+using Sluice.Server.Replicas;
+
+namespace Sluice.Server.Scheduling;
+
+/// <summary>
+/// Takes the next step in the cycle of a partition's deliveries: it commits a note that begins a delivery, sends the batch, and commits a
+/// note that ends the delivery. The end of one delivery and the beginning of the next are written together. It also runs the rounds of
+/// trimming. Owned by the scheduler's lane.
+/// </summary>
+internal sealed class ScheduleCycle
+{
+    private const int MinPauseMs = 10;
+    private const int MaxPauseMs = 1_000;
+
+    /// <summary>
+    /// Most obstacles pass by themselves, for example when a leader changes. Health shows only those that last this long.
+    /// </summary>
+    private const int ReportAfterMs = 10_000;
+
+    private readonly ScheduleServices _services;
+    private readonly ScheduleLog _log;
+    private readonly Lane _lane;
+    private readonly Action _wake;
+    private readonly ScheduleWriter _writer;
+    private (BrokerView? View, string? Name, ScheduleTarget? Target, ScheduleObstacle? Obstacle) _found;
+    private (long Count, string? Reason) _held;
+    private Instant _obstacleSince;
+    private Instant _retryAt;
+    private Instant _roundAt;
+    private int _pauseMs = MinPauseMs;
+
+    public ScheduleCycle(ScheduleServices services, ScheduleLog log, Lane lane, Action wake)
+    {
+        (_services, _log, _lane, _wake) = (services, log, lane, wake);
+        _writer = new ScheduleWriter(services, log, lane, OnAnswer);
+    }
+
+    /// <summary>Why the last attempt has failed. It is null again when a delivery has succeeded, or when there is nothing to do.</summary>
+    public ScheduleObstacle? Obstacle { get; private set; }
+
+    private int Index => _log.Partition.Name.Partition;
+
+    /// <summary>True if nothing is in flight, and the state includes all of this leader's and the former leaders' writes.</summary>
+    public bool IsSettled(ScheduleReplay replay) => _writer.IsReadBack(replay.State) && !replay.Sender.IsWaiting;
+
+    public void OnAnswer(ScheduleObstacle? obstacle)
+    {
+        if (obstacle is not null) Pause(obstacle);
+        _wake();
+    }
+
+    public void Report(ScheduleObstacle obstacle)
+    {
+        if (Obstacle is null) _obstacleSince = _lane.Now;
+        Obstacle = obstacle;
+    }
+
+    /// <summary>Returns when it must be called again, unless the high watermark moves or an answer comes first.</summary>
+    /// <param name="replay">The state of the log.</param>
+    /// <param name="ends">The offsets up to which the log has been replayed.</param>
+    /// <param name="timeMs">The time at which the log had those offsets. Records that are due by then are delivered.</param>
+    /// <param name="currentTimeMs">The time now.</param>
+    public Instant Act(ScheduleReplay replay, in ScheduleLogEnds ends, long timeMs, long currentTimeMs)
+    {
+        if (!IsSettled(replay)) return _lane.Now.PlusMs(MaxPauseMs);
+        if (_lane.Now >= _roundAt) RunRound(replay, ends, timeMs);
+        if (_lane.Now < _retryAt) return _retryAt;
+
+        // The clock may have been corrected while a long log was replayed.
+        Advance(replay, Math.Min(timeMs, currentTimeMs), currentTimeMs);
+        if (!IsSettled(replay)) return _lane.Now.PlusMs(MaxPauseMs);
+        if (_lane.Now < _retryAt) return _retryAt;
+
+        ScheduleState state = replay.State;
+        if (state.Unfinished is not null) return _lane.Now;
+        ClearObstacle();
+        replay.Records.ReleaseIfIdle(state.Pending.NextDueMs);
+        bool isEmpty = state.Pending.Count == 0 && replay.StartOffset == state.NotesEnd;
+        return isEmpty ? Instant.Never : _lane.Now.PlusMs(Math.Clamp(state.Pending.NextDueMs - currentTimeMs, 0, MaxPauseMs + 1));
+    }
+
+    public ScheduleReading Describe(ScheduleReplay? replay, long timeMs)
+    {
+        PendingTable? pending = replay?.State.Pending;
+        int heldCount = pending?.HeldCount ?? 0;
+
+        // Finding a held record takes a look at all records, so the reason is kept while any are held.
+        if (heldCount == 0) _held = default;
+        else if (_held.Reason is null || heldCount < _held.Count)
+            _held = (heldCount, pending!.FindHoldReason(pending.FindAnyHeld()!.Value.Origin));
+
+        int partitionCount = _found.View?.Image.Topics.Find(_log.Partition.TopicId)?.Partitions.Length ?? int.MaxValue;
+        long lateMs = replay is { IsLoaded: true } ? Math.Max(0, timeMs - pending!.NextDueMs) : 0;
+        return new ScheduleReading(_log.Partition.Name, pending?.Count ?? 0, heldCount, replay?.Sender.DeliveredCount ?? 0, lateMs)
+        {
+            Obstacle = _lane.Now.MsSince(_obstacleSince) >= ReportAfterMs ? Obstacle : null,
+            HoldReason = _held.Reason,
+            GrownTarget = _found.Target?.PartitionCount > partitionCount ? _found.Name : null,
+        };
+    }
+
+    private void Advance(ScheduleReplay replay, long dueByMs, long currentTimeMs)
+    {
+        // The view is published a moment after a leadership begins. An older view might not know the target of the former leader's note.
+        BrokerView view = _services.View.Current;
+        int? knownEpoch = view.Image.Topics.Find(_log.Partition.TopicId)?.Partitions.ElementAtOrDefault(Index)?.LeaderEpoch;
+        if (knownEpoch is null || knownEpoch < _log.Leadership.LeaderEpoch)
+        {
+            _retryAt = _lane.Now.PlusMs(1);
+            return;
+        }
+
+        string? name = _log.Partition.Rules.Log.ScheduleTarget;
+        Delivery? unfinished = replay.State.Unfinished;
+        ScheduleTarget? target = FindTarget(view, name ?? (unfinished is null ? null : view.FindTopicName(unfinished.TargetId)), replay);
+        List<ScheduleNote> notes = [];
+        if (unfinished is not null)
+        {
+            if (Finish(unfinished, target, replay, currentTimeMs) is not { } end) return;
+            notes.Add(end);
+        }
+
+        if (replay.State.StaleCopies.Count > 0) notes.Add(ScheduleNote.Drop([.. replay.State.StaleCopies.Take(_writer.MaxRecordsOfNote)]));
+
+        // The records of a withdrawn delivery must come first again, so nothing else begins before its end is read back.
+        bool isWithdrawing = notes is [{ EndsDelivery: true, Removed: [] }, ..];
+        if (name is not null && !isWithdrawing && Begin(target, replay, dueByMs) is { } next) notes.Add(ScheduleNote.Begin(next));
+        if (name is null) replay.Trimming.StopCopying();
+        _writer.Write(notes, replay, currentTimeMs);
+    }
+
+    /// <summary>Sends the unfinished delivery, or returns the note that ends it.</summary>
+    private ScheduleNote? Finish(Delivery delivery, ScheduleTarget? target, ScheduleReplay replay, long timeMs)
+    {
+        if (replay.Sender.FindEnd(delivery) is { } end)
+        {
+            if (end.Removed.Length > 0) ClearObstacle();
+            return end;
+        }
+
+        bool isForAnotherTopic = target is not null && target.TopicId != delivery.TargetId;
+        bool wasDeleted = Array.Exists(delivery.Members, member => member.Location < replay.StartOffset);
+        if (isForAnotherTopic || wasDeleted)
+        {
+            replay.Sender.Withdraw(delivery);
+            return replay.Sender.FindEnd(delivery);
+        }
+
+        if (target is null) Pause(_found.Obstacle);
+        else if (replay.Sender.Send(delivery, target, timeMs) is var error and not ErrorCode.None) Pause(ScheduleObstacle.OfRead(error));
+        return null;
+    }
+
+    private Delivery? Begin(ScheduleTarget? target, ScheduleReplay replay, long dueByMs)
+    {
+        if (target is null)
+        {
+            Pause(_found.Obstacle);
+            return null;
+        }
+
+        ErrorCode error = replay.Sender.Choose(target, dueByMs, _writer.MaxRecordsOfNote, out Delivery? delivery);
+        if (error != ErrorCode.None) Pause(ScheduleObstacle.OfRead(error));
+        return delivery;
+    }
+
+    private ScheduleTarget? FindTarget(BrokerView view, string? name, ScheduleReplay replay)
+    {
+        if (ReferenceEquals(view, _found.View) && name == _found.Name) return _found.Target;
+
+        bool hasNewSettings = !ReferenceEquals(view.Image.Configs, _found.View?.Image.Configs);
+        (ScheduleTarget? target, ScheduleObstacle? obstacle) = name is null ? default : ScheduleTarget.Find(view, name, Index);
+        if (hasNewSettings || target?.TopicId != _found.Target?.TopicId) replay.Sender.ReleaseHeld();
+        _found = (view, name, target, obstacle);
+        return target;
+    }
+
+    private void RunRound(ScheduleReplay replay, in ScheduleLogEnds ends, long timeMs)
+    {
+        _roundAt = _lane.Now.PlusMs(ScheduleTrimming.PeriodMs);
+        if (replay.Trimming.RunRound(timeMs, ends.Flushed) is { } start) replay.Trim(start);
+        if (ends.Flushed < replay.Trimming.EndToFlush) _services.Node.RequestFlush(_log.Partition);
+        replay.Sender.ReleaseHeld();
+    }
+
+    private void Pause(ScheduleObstacle? obstacle)
+    {
+        if (obstacle is not null) Report(obstacle);
+        _retryAt = _lane.Now.PlusMs(_pauseMs);
+        _pauseMs = Math.Min(2 * _pauseMs, MaxPauseMs);
+    }
+
+    private void ClearObstacle() => (Obstacle, _pauseMs) = (null, MinPauseMs);
+}
