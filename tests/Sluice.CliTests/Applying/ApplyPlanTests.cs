@@ -133,6 +133,21 @@ public sealed class ApplyPlanTests
         Assert.Single(Make("topics: {orders: {settings: {sluice.deletion.protection: false}}}", state: state).Changes);
     }
 
+    [Fact]
+    public void A_schedule_topic_comes_after_its_target_and_is_not_pruned_of_the_settings_that_came_with_the_target()
+    {
+        Dictionary<string, ConfigValue> stored = new()
+        {
+            ["sluice.schedule.target"] = new("orders", ConfigOrigin.Topic),
+            ["retention.ms"] = new("-1", ConfigOrigin.Topic),
+        };
+        PresentState state = Cluster with { Topics = new Dictionary<string, PresentState.Topic> { ["a"] = new("a", 1, [1], stored) } };
+        const string File = "topics: {a: {settings: {sluice.schedule.target: c}}, b: {settings: {sluice.schedule.target: c}}, c: {}}";
+
+        Assert.Empty(Make("topics: {a: {}}", Sections.Settings, state).Changes);
+        Assert.Equal(["c", "a", "b"], PlanOrder.Split(Make(File, Sections.Settings, state).Changes).Select(step => step.Single().Name));
+    }
+
     [Theory]
     [InlineData("topics: {orders: {settings: {retention.ms: 1h}}}", true)]
     [InlineData("topics: {orders: {settings: {retention.ms: 1d}}}", false)]

@@ -37,8 +37,9 @@ internal static class SettingInput
         : SettingCatalog.Instance.Find(ToScope(target), name);
 
     public static IEnumerable<string> ListNames(SettingScope scope) =>
-        SettingCatalog.Instance.All(scope).Where(static one => !one.IsInternal || ConfigDocs.IsOfConfluent(one))
-            .Select(static one => one.Name);
+        from setting in ConfigDocs.ListDocumented(scope)
+        where !setting.IsInternal || scope == SettingScope.Topic || ConfigDocs.IsOfConfluent(setting)
+        select setting.Name;
 
     private static SettingScope ToScope(ConfigTarget target) => target.Type switch
     {

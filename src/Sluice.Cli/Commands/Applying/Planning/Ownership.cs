@@ -4,6 +4,7 @@ using Sluice.Inspection;
 using Sluice.Metadata;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Keeping;
+using Sluice.Metadata.Scheduling;
 using Sluice.Metadata.Voters;
 
 namespace Sluice.Cli.Commands.Applying.Planning;
@@ -29,6 +30,10 @@ internal static class Ownership
     public static bool MayBePruned(ConfigTarget target, string name, ConfigValue setting) =>
         IsExported(target, name, setting) && !IsSafeguard(name) && (target, name) != (ConfigTarget.AllBrokers, Minimum);
 
+    /// <summary>True for the settings that the controller stores with a target. A paused schedule topic needs them too.</summary>
+    public static bool KeepsScheduledRecords(string name, IEnumerable<string> namesOfTopic) =>
+        ScheduleSettings.IsRequired(name) && namesOfTopic.Contains(ScheduleSettings.Target);
+
     public static bool IsReadable(ConfigValue setting) => setting is { IsSecret: false, Value: not null };
 
     public static bool IsOfCoordinator(string topic) =>
@@ -47,7 +52,8 @@ internal static class Ownership
 
     /// <summary>These are there for mistakes, such as an outdated file. So a file must name them to turn them off.</summary>
     private static bool IsSafeguard(string setting) =>
-        setting is KeepingRules.ProtectionSetting or KeepingRules.RetentionSetting or RevokedCredentials.Setting or VoterRule.Setting;
+        setting is KeepingRules.ProtectionSetting or KeepingRules.RetentionSetting or RevokedCredentials.Setting or VoterRule.Setting
+            or ScheduleSettings.Target;
 
     private static bool Matches(IEnumerable<string> patterns, string topic) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, topic, ignoreCase: false));

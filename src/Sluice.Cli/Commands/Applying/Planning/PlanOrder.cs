@@ -1,4 +1,5 @@
 using Sluice.Inspection;
+using Sluice.Metadata.Scheduling;
 
 namespace Sluice.Cli.Commands.Applying.Planning;
 
@@ -21,6 +22,10 @@ internal static class PlanOrder
 
         /// <summary>New partitions get as many replicas as the others have.</summary>
         Partitions,
+
+        /// <summary>A schedule topic needs its target, with all of that topic's partitions.</summary>
+        ScheduleTargets,
+        NewScheduleTopics,
         Quotas,
         DeletedTopics,
 
@@ -38,6 +43,8 @@ internal static class PlanOrder
 
         Step FindStep(Change change) => change switch
         {
+            Change.SetSetting when FindScheduleTarget(change) is not null => Step.ScheduleTargets,
+            Change.CreateTopic when FindScheduleTarget(change) is not null => Step.NewScheduleTopics,
             Change.SetSetting { Property: Minimum } when addsReplicas && !Lowers(change) => Step.HigherMinimums,
             Change.SetSetting setting when setting.Target == ConfigTarget.AllBrokers => Step.ClusterSettings,
             Change.SetSetting setting when shortensDefault && IsOwnRetention(setting) => Step.KeptRetention,
@@ -51,6 +58,14 @@ internal static class PlanOrder
             _ => Step.DeletedAcls,
         };
     }
+
+    /// <summary>Returns the target that a change gives to a schedule topic, or null.</summary>
+    public static string? FindScheduleTarget(Change change) => ScheduleSettings.ReadTarget(change switch
+    {
+        Change.CreateTopic created => created.Topic.Settings.FirstOrDefault(static one => one.Name == ScheduleSettings.Target)?.Value,
+        Change.SetSetting { Property: ScheduleSettings.Target } => change.After,
+        _ => null,
+    });
 
     /// <summary>Returns the <c>min.insync.replicas</c> that a topic has after the changes.</summary>
     public static int FindMinimumAfter(PresentState.Topic topic, IEnumerable<Change> changes)
