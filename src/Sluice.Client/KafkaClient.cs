@@ -144,6 +144,17 @@ public sealed class KafkaClient : IAsyncDisposable, IDisposable
         string topic, string? key, TValue? value, Headers? headers = null, CancellationToken cancellationToken = default) =>
         _direct.Get<TValue>().ProduceAsync(topic, key, value, headers, cancellationToken);
 
+    /// <inheritdoc cref="IProducer{TKey, TValue}.ScheduleAsync"/>
+    public ValueTask<DeliveryResult> ScheduleAsync<TValue>(
+        string topic, string? key, TValue? value, DeliveryTime due, string? id = null, Headers? headers = null,
+        CancellationToken cancellationToken = default) =>
+        _direct.Get<TValue>().ScheduleAsync(topic, key, value, due, id, headers, cancellationToken);
+
+    /// <inheritdoc cref="IProducer{TKey, TValue}.CancelScheduledAsync"/>
+    public ValueTask<DeliveryResult> CancelScheduledAsync(
+        string topic, string key, string id, CancellationToken cancellationToken = default) =>
+        _direct.Get<byte[]>().CancelScheduledAsync(topic, key, id, cancellationToken);
+
     /// <summary>
     /// Reads a topic, and waits for more at its end. Without a group, that is every partition, and nothing is committed. With one, the
     /// consumer is a member of it, and a record is committed after the next one was asked for.
@@ -220,7 +231,7 @@ public sealed class KafkaClient : IAsyncDisposable, IDisposable
     }
 
     private ProducerCore OpenProducer(ProducerSettings settings, PartitionerDelegate? partitioner) =>
-        _producers.Open(() => new ProducerCore(settings, _runtime, _metadata, partitioner));
+        _producers.Open(() => new ProducerCore(settings, _runtime, _metadata, partitioner) { Schedules = new(_runtime, Admin) });
 
     private Consumer<TKey, TValue> OpenConsumer<TKey, TValue>(ConsumerSettings settings, ConsumerOptions<TKey, TValue>? options) =>
         _consumers.Open(() => new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options));

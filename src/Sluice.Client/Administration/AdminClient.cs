@@ -19,6 +19,7 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     private readonly QuorumAdmin _quorum;
     private readonly TransactionAdmin _transactions;
     private readonly ActivityAdmin _activity;
+    private readonly ScheduleAdmin _schedules;
 
     public AdminClient(AdminCalls calls, AdminRequests requests) : base(calls, requests)
     {
@@ -38,6 +39,7 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
         _quorum = new QuorumAdmin(calls, requests);
         _transactions = new TransactionAdmin(calls, requests);
         _activity = new ActivityAdmin(calls, requests);
+        _schedules = new ScheduleAdmin(calls, requests);
     }
 
     public Task CreateTopicAsync(
@@ -81,6 +83,12 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
 
     public Task<TopicActivity?> DescribeTopicActivityAsync(string topic, CancellationToken cancellationToken) =>
         _activity.DescribeTopicActivityAsync(topic, cancellationToken);
+
+    public Task<string> GetScheduleTargetAsync(string topic, CancellationToken cancellationToken) =>
+        _schedules.GetScheduleTargetAsync(topic, cancellationToken);
+
+    public Task<ScheduledRecords> ListScheduledAsync(string topic, ScheduledFilter? filter, CancellationToken cancellationToken) =>
+        _schedules.ListScheduledAsync(topic, filter, cancellationToken);
 
     public Task CreatePartitionsAsync(
         string topic, int count, IReadOnlyList<IReadOnlyList<int>>? replicas, bool validateOnly, CancellationToken cancellationToken) =>

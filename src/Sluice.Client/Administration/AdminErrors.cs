@@ -7,6 +7,7 @@ namespace Sluice.Administration;
 internal static class AdminErrors
 {
     public const string NoLeaderId = "SLU4003";
+    public const string TooFewPartitionsId = "SLU4006";
     public const string NoResponseId = "SLU4011";
 
     /// <summary>Returns the error of a broker, or null if there is none.</summary>
@@ -90,7 +91,7 @@ internal static class AdminErrors
 
     public static KafkaException TooFewPartitions(string topic, int count, int wanted) => new(new Error(
         ErrorCode.InvalidPartitions,
-        "SLU4006",
+        TooFewPartitionsId,
         $"The topic \"{topic}\" exists, but it has only {count} partitions instead of {wanted}. CreatePartitionsAsync adds some."));
 
     public static Error RestoredButNotServed(string topic) => new(

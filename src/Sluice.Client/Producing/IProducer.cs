@@ -83,6 +83,33 @@ public interface IProducer<TKey, TValue> : IAsyncDisposable
     Task<DeliveryResult[]> ProduceAllAsync(
         IEnumerable<ProducerRecord<TKey, TValue>> records, CancellationToken cancellationToken = default);
 
+    /// <summary>Sends a record to a schedule topic, and waits until the cluster has it. The target gets it when it is due.</summary>
+    /// <remarks>
+    /// The key and the value are serialized as they would be for the target, with the target's subjects. The producer may first have to
+    /// ask for the target, so don't change them until the task has ended. The user needs Write on both topics.
+    /// </remarks>
+    /// <param name="topic">The schedule topic.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="due">A <see cref="DateTimeOffset"/>, or a <see cref="TimeSpan"/> from now.</param>
+    /// <param name="id">Allows cancelling the record. A later record with the same key and id replaces this one.</param>
+    /// <param name="headers">The headers of the delivered record.</param>
+    /// <param name="cancellationToken">Withdraws the record while it is not yet in the buffer.</param>
+    /// <exception cref="ArgumentException">The id is empty, or there is an id but no key.</exception>
+    /// <exception cref="KafkaException">The topic has no target, the cluster has no scheduled delivery, or the write failed.</exception>
+    /// <example><code>await producer.ScheduleAsync("timeouts", "order-1", "expire", TimeSpan.FromMinutes(30), "unpaid");</code></example>
+    ValueTask<DeliveryResult> ScheduleAsync(
+        string topic, TKey? key, TValue? value, DeliveryTime due, string? id = null, Headers? headers = null,
+        CancellationToken cancellationToken = default) => throw new NotSupportedException($"{GetType().Name} can't schedule records.");
+
+    /// <summary>
+    /// Cancels the pending record that has this key and id, and waits until the cluster has the cancellation. If there is no such record,
+    /// or if its delivery has begun, nothing happens.
+    /// </summary>
+    /// <inheritdoc cref="ScheduleAsync" path="/exception"/>
+    ValueTask<DeliveryResult> CancelScheduledAsync(string topic, TKey key, string id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} can't schedule records.");
+
     /// <summary>Waits until the outcome of everything that was enqueued before is known.</summary>
     /// <exception cref="DeliveryFailedException">Records without a handler were not delivered since the last call.</exception>
     Task FlushAsync(CancellationToken cancellationToken = default);

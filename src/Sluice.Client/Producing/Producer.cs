@@ -1,11 +1,16 @@
 using Sluice.Connections;
+using Sluice.Scheduling;
 using Sluice.Serialization;
 using Sluice.Telemetry;
 
 namespace Sluice.Producing;
 
 /// <summary>Serializes records during the application's call, and gives them to a <see cref="ProducerCore"/>.</summary>
-internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey> keys, ISerializer<TValue> values)
+/// <param name="core">Takes the records.</param>
+/// <param name="keys">The serializer of keys.</param>
+/// <param name="values">The serializer of values.</param>
+/// <param name="schedules">True within a <see cref="RecordScheduler{TKey, TValue}"/>. Records are then serialized for the target.</param>
+internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey> keys, ISerializer<TValue> values, bool schedules = false)
     : IProducer<TKey, TValue>, IDisposable
 {
     private readonly ComponentSerializer<TKey> _keys = Adopt(keys, MessageComponentType.Key, core.Runtime);
@@ -18,6 +23,8 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
         typeof(TValue) == typeof(byte[]) || (Nullable.GetUnderlyingType(typeof(TValue)) ?? typeof(TValue)) == typeof(ReadOnlyMemory<byte>);
 
     public ProducerStatus Status => core.Status;
+
+    private RecordScheduler<TKey, TValue> Scheduler => field ??= new(core, keys, values);
 
     public IReadOnlyDictionary<string, double> GetMetrics() => core.GetMetrics();
 
@@ -63,6 +70,13 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
         return await all.WaitAsync(cancellationToken).Stay();
     }
 
+    public ValueTask<DeliveryResult> ScheduleAsync(
+        string topic, TKey? key, TValue? value, DeliveryTime due, string? id, Headers? headers, CancellationToken cancellationToken) =>
+        Scheduler.ScheduleAsync(topic, key, value, due, id, headers, cancellationToken);
+
+    public ValueTask<DeliveryResult> CancelScheduledAsync(string topic, TKey key, string id, CancellationToken cancellationToken) =>
+        Scheduler.CancelAsync(topic, key, id, cancellationToken);
+
     public Task FlushAsync(CancellationToken cancellationToken = default) => core.FlushAsync(cancellationToken);
 
     public ValueTask<ITransaction<TKey, TValue>> BeginTransactionAsync(CancellationToken cancellationToken = default) =>
@@ -91,8 +105,10 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
     private Task AppendAsync(
         in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, CancellationToken cancellationToken)
     {
-        var target = new RecordTarget(record.Topic, record.Partition, onDelivery, state);
+        var target = new RecordTarget(record.Topic, record.Partition, onDelivery, state) { IsScheduled = schedules };
         long timestampMs = FindTimestamp(in record);
+        if (schedules && !core.Schedules.IsCurrent(record.Topic))
+            return SerializeLaterAsync(target, record with { Headers = record.Headers?.Clone() }, timestampMs, cancellationToken);
         try
         {
             using var scratch = SerializationScratch.Rent(record.Headers);
@@ -161,9 +177,10 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
         if (isResult && headers!.ConsumedAs != typeof(TValue) && record.Value is not null)
             headers = EventHeaders.Retype(headers, headers.ConsumedAs, record.Value.GetType(), record.Value);
 
-        ReadOnlySpan<byte> key = _keys.Serialize(record.Key, record.Topic, headers, scratch.Key, out bool keyIsNull);
-        ReadOnlySpan<byte> value = _values.Serialize(record.Value, record.Topic, headers, scratch.Value, out bool valueIsNull);
-        if (isResult) core.ForwardedIds.Check(record.Topic, headers!, key, value);
+        string topic = schedules ? core.Schedules.Of(record.Topic) : record.Topic;
+        ReadOnlySpan<byte> key = _keys.Serialize(record.Key, topic, headers, scratch.Key, out bool keyIsNull);
+        ReadOnlySpan<byte> value = _values.Serialize(record.Value, topic, headers, scratch.Value, out bool valueIsNull);
+        if (isResult) core.ForwardedIds.Check(topic, headers!, key, value);
         return new EncodedRecord(key, keyIsNull, value, valueIsNull, headers);
     }
 

@@ -1,6 +1,7 @@
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Metadata;
+using Sluice.Scheduling;
 using Sluice.Transactions;
 
 namespace Sluice.Producing;
@@ -51,6 +52,8 @@ internal sealed class ProducerCore : IOpenClient
     public ForwardedIdCheck ForwardedIds => field ??= new(Runtime.CreateLogger("Sluice.Producer"));
 
     public ClusterMetadata Metadata => _metadata;
+
+    public required ScheduleTargets Schedules { get; init; }
 
     /// <summary>Null without a transactional id.</summary>
     public TransactionSession? Transactions { get; }
@@ -189,6 +192,8 @@ internal sealed class ProducerCore : IOpenClient
 
     private async Task AppendAfterAsync(Task earlier, RecordTarget target, Func<RecordCopy> serialize, CancellationToken cancellationToken)
     {
+        // This comes first, because asking for the partitions of a missing topic could create it as an ordinary one.
+        if (target.IsScheduled) await Schedules.RefreshAsync(target.Topic, cancellationToken).Stay();
         TimeSpan start = Runtime.Uptime;
         TopicQueues topic = Find(in target) ?? await AddTopicAsync(target, cancellationToken).Stay();
         if (IsIdle(topic, start)) await RefreshAsync(topic, cancellationToken).Stay();
@@ -241,14 +246,19 @@ internal sealed class ProducerCore : IOpenClient
     private bool TryAppend(TopicQueues topic, in RecordTarget target, in EncodedRecord record, long timestampMs, TimeSpan now)
     {
         if (record.MaxSize > _settings.MaxRequestSize) throw ProduceErrors.TooLarge(target.Topic, record.MaxSize, _settings.MaxRequestSize);
-        int partition = ChoosePartition(topic, target.Partition, record.Key, record.KeyIsNull);
+        int partition = ChoosePartition(topic, in target, record.Key, record.KeyIsNull);
         return _records.TryAppend(topic, partition, in record, timestampMs, now, target.OnDelivery, target.State);
     }
 
-    private int ChoosePartition(TopicQueues topic, int? wanted, ReadOnlySpan<byte> key, bool keyIsNull)
+    private int ChoosePartition(TopicQueues topic, in RecordTarget target, ReadOnlySpan<byte> key, bool keyIsNull)
     {
         int count = topic.Count;
-        int partition = wanted ?? _partitioner?.Invoke(topic.Topic.Name, count, key, keyIsNull) ?? -1;
+        int? wanted = target.Partition;
+
+        // A scheduled record keeps its partition in the target, so it belongs where the application puts its key there.
+        int partition = wanted
+            ?? _partitioner?.Invoke(target.IsScheduled ? Schedules.Of(target.Topic) : topic.Topic.Name, count, key, keyIsNull)
+            ?? -1;
         if (partition >= count || partition < -1 || wanted < 0)
         {
             // The partition may just have been added. The sender learns of it for a later call.
@@ -257,6 +267,7 @@ internal sealed class ProducerCore : IOpenClient
             throw ProduceErrors.UnknownPartition(topic.Topic.Name, partition, count);
         }
         if (partition >= 0) return partition;
+        if (target.IsScheduled && !keyIsNull) return KeyPartition.FindFixed(_settings.Partitioner, key, count);
         if (_settings.Partitioner == Partitioner.RoundRobin) return topic.TakeTurn();
         return keyIsNull ? -1 : KeyPartition.Find(_settings.Partitioner, key, count);
     }

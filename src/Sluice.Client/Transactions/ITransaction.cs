@@ -39,6 +39,18 @@ public interface ITransaction<TKey, TValue> : IAsyncDisposable
     ValueTask EnqueueAsync(
         ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, CancellationToken cancellationToken = default);
 
+    /// <summary>Schedules a record as <see cref="IProducer{TKey, TValue}.ScheduleAsync"/> does, if the transaction commits.</summary>
+    /// <remarks>A delay begins with this call, and not with the commit.</remarks>
+    /// <exception cref="TransactionAbortedException">This or another part of the transaction has failed.</exception>
+    ValueTask<DeliveryResult> ScheduleAsync(
+        string topic, TKey? key, TValue? value, DeliveryTime due, string? id = null, Headers? headers = null,
+        CancellationToken cancellationToken = default) => throw new NotSupportedException($"{GetType().Name} can't schedule records.");
+
+    /// <summary>Cancels the pending record that has this key and id, but only if the transaction commits.</summary>
+    /// <exception cref="TransactionAbortedException">This or another part of the transaction has failed.</exception>
+    ValueTask<DeliveryResult> CancelScheduledAsync(string topic, TKey key, string id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} can't schedule records.");
+
     /// <summary>Lets the transaction commit a batch for the group of its consumer.</summary>
     /// <exception cref="TransactionAbortedException">The offsets were refused, for example after a rebalance.</exception>
     /// <exception cref="InvalidOperationException">The consumer has no group, or commits automatically.</exception>

@@ -14,13 +14,15 @@ internal sealed class Transaction<TKey, TValue>(
     /// <summary>Returns the same transaction for somebody who must not end it.</summary>
     public Transaction<TKey, TValue> Lend() => new(producer, session, transaction, isLent: true);
 
-    public async ValueTask<DeliveryResult> ProduceAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default)
-    {
-        DeliveryResult result = default;
-        await AddAsync(
-            record, async (one, failed) => result = await producer.ProduceAsync(one, failed).Stay(), cancellationToken).Stay();
-        return result;
-    }
+    public ValueTask<DeliveryResult> ProduceAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default) =>
+        DeliverAsync(failed => producer.ProduceAsync(record, failed), cancellationToken);
+
+    public ValueTask<DeliveryResult> ScheduleAsync(
+        string topic, TKey? key, TValue? value, DeliveryTime due, string? id, Headers? headers, CancellationToken cancellationToken) =>
+        DeliverAsync(failed => producer.ScheduleAsync(topic, key, value, due, id, headers, failed), cancellationToken);
+
+    public ValueTask<DeliveryResult> CancelScheduledAsync(string topic, TKey key, string id, CancellationToken cancellationToken) =>
+        DeliverAsync(failed => producer.CancelScheduledAsync(topic, key, id, failed), cancellationToken);
 
     public ValueTask EnqueueAsync(
         ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, CancellationToken cancellationToken = default)
@@ -73,6 +75,14 @@ internal sealed class Transaction<TKey, TValue>(
     }
 
     public ValueTask DisposeAsync() => isLent ? default : new(EndAsync(session.AbandonAsync(transaction)));
+
+    private async ValueTask<DeliveryResult> DeliverAsync(
+        Func<CancellationToken, ValueTask<DeliveryResult>> send, CancellationToken cancellationToken)
+    {
+        DeliveryResult result = default;
+        await AddAsync(send, async (sendOne, failed) => result = await sendOne(failed).Stay(), cancellationToken).Stay();
+        return result;
+    }
 
     private async Task EndAsync(Task ending)
     {

@@ -50,6 +50,13 @@ internal sealed class TransactionalProducer<TKey, TValue>(Producer<TKey, TValue>
     public Task<DeliveryResult[]> ProduceAllAsync(
         IEnumerable<ProducerRecord<TKey, TValue>> records, CancellationToken cancellationToken = default) => throw NeedsTransaction();
 
+    public ValueTask<DeliveryResult> ScheduleAsync(
+        string topic, TKey? key, TValue? value, DeliveryTime due, string? id, Headers? headers, CancellationToken cancellationToken) =>
+        throw NeedsTransaction();
+
+    public ValueTask<DeliveryResult> CancelScheduledAsync(string topic, TKey key, string id, CancellationToken cancellationToken) =>
+        throw NeedsTransaction();
+
     public Task FlushAsync(CancellationToken cancellationToken = default) => producer.FlushAsync(cancellationToken);
 
     public Task CloseAsync(CancellationToken cancellationToken = default) => producer.CloseAsync(cancellationToken);

@@ -142,6 +142,10 @@ internal static class OwnCalls
         {
             SpecialValues = $"`ReplicaId` is {RepairFetch.ReplicaId}, and `ReplicaEpoch` is not negative",
         },
+        new("find the target of a schedule topic", ApiKey.DescribeConfigs, Fields: "", [Each(Describe, Topic)])
+        {
+            SpecialValues = "`ConfigurationKeys` has only `sluice.schedule.target`",
+        },
     ];
 
     private static (Predicate<IMessage>, Type) To<THandler, TRequest>(Predicate<TRequest> recognizes)

@@ -78,4 +78,16 @@ public interface ITopicAdmin
     /// </summary>
     Task<TopicActivity?> DescribeTopicActivityAsync(string topic, CancellationToken cancellationToken = default) =>
         Task.FromResult<TopicActivity?>(null);
+
+    /// <summary>Returns the topic to which a schedule topic delivers. The user needs Describe, Read or Write on the former.</summary>
+    /// <exception cref="KafkaException">
+    /// The topic has no target (<see cref="ErrorCode.InvalidTopicException"/>), or the cluster is Apache Kafka or a release of Sluice
+    /// before 0.6 (<see cref="ErrorCode.UnsupportedVersion"/>).
+    /// </exception>
+    Task<string> GetScheduleTargetAsync(string topic, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    /// <summary>Lists the pending records of a schedule topic, beginning with the one that is due first. The user needs Read.</summary>
+    /// <inheritdoc cref="GetScheduleTargetAsync" path="/exception"/>
+    Task<ScheduledRecords> ListScheduledAsync(
+        string topic, ScheduledFilter? filter = null, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 }

@@ -48,7 +48,7 @@ internal sealed class DescribeConfigsHandler(BlockingPool? pool) : SlowHandler<D
         var response = new DescribeConfigsResponse();
         foreach (DescribeConfigsRequestResource resource in request.Resources)
         {
-            var error = new ApiError(access.CheckSettings(resource.ResourceType, resource.ResourceName));
+            var error = new ApiError(CheckPermission(access, resource));
             if (!error.IsFailure) error = Check((ConfigResourceType)resource.ResourceType, resource.ResourceName, view);
             if (!error.IsFailure && !described.Add((resource.ResourceType, CanonicalName(resource, view))))
                 error = Invalid("The request names this resource more than once.");
@@ -67,6 +67,18 @@ internal sealed class DescribeConfigsHandler(BlockingPool? pool) : SlowHandler<D
             });
         }
         return response;
+    }
+
+    /// <summary>
+    /// A producer serializes scheduled records for the target of their topic, so it must learn the target without the permission to read
+    /// all settings.
+    /// </summary>
+    private static ErrorCode CheckPermission(Access access, DescribeConfigsRequestResource resource)
+    {
+        bool asksForTarget = resource is { ResourceType: (sbyte)ConfigResourceType.Topic, ConfigurationKeys: ["sluice.schedule.target"] };
+        if (asksForTarget && access.Decide(AclResourceType.Topic, resource.ResourceName).Allows(AclOperation.Describe))
+            access = access with { Needs = [ApiNeeds.Each(AclOperation.Describe, AclResourceType.Topic)] };
+        return access.CheckSettings(resource.ResourceType, resource.ResourceName);
     }
 
     /// <summary>Only its own number names this broker, and that can be written with zeros in front.</summary>

@@ -62,12 +62,17 @@ internal static class OwnRequests
             ReplicaState = new() { ReplicaId = RepairFetch.ReplicaId, ReplicaEpoch = 0 },
             Topics = [new() { TopicId = topic, Partitions = [new()] }],
         },
+        "find the target of a schedule topic" => new DescribeConfigsRequest
+        {
+            Resources = [new() { ResourceType = 2, ResourceName = "t", ConfigurationKeys = ["sluice.schedule.target"] }],
+        },
         _ => throw new ArgumentException($"Add a request for '{name}'.", nameof(name)),
     };
 
     public static IMessage Send(SteppedClient client, IMessage request) => request switch
     {
         DescribeClusterRequest => client.Call<DescribeClusterResponse>(ApiKey.DescribeCluster, 2, request),
+        DescribeConfigsRequest => client.Call<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, request),
         DeleteTopicsRequest => client.Call<DeleteTopicsResponse>(ApiKey.DeleteTopics, 6, request),
         AlterReplicaLogDirsRequest => client.Call<AlterReplicaLogDirsResponse>(ApiKey.AlterReplicaLogDirs, 2, request),
         DeleteShareGroupOffsetsRequest => client.Call<DeleteShareGroupOffsetsResponse>(ApiKey.DeleteShareGroupOffsets, 0, request),

@@ -1,0 +1,9 @@
+namespace Sluice;
+
+/// <summary>One page of the pending records of a schedule topic.</summary>
+/// <param name="Target">The topic to which the records are delivered.</param>
+/// <param name="Partitions">The partitions that were asked, in the order of their numbers.</param>
+/// <param name="Records">The records, ordered by due time, offset and partition. Those with an unreadable time come last.</param>
+/// <param name="HasMore">True if more records match. Pass the last record as <see cref="ScheduledFilter.After"/> to get them.</param>
+public sealed record ScheduledRecords(
+    string Target, IReadOnlyList<ScheduledPartition> Partitions, IReadOnlyList<ScheduledRecord> Records, bool HasMore);

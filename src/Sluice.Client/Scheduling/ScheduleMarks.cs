@@ -1,0 +1,34 @@
+using System.Globalization;
+
+namespace Sluice.Scheduling;
+
+/// <summary>Creates the headers that schedule or cancel a record. The outbox compiles this file too.</summary>
+internal static class ScheduleMarks
+{
+    /// <summary>Returns a copy of the application's headers that has this due time and id, and no other header of scheduling.</summary>
+    public static Headers ForRecord<TKey>(Headers? headers, long dueMs, TKey? key, string? id)
+    {
+        if (id is not null) CheckId(key, id);
+        var marked = new Headers(headers ?? Headers.Empty);
+        foreach (string name in (ReadOnlySpan<string>)
+            [ScheduleHeaders.DeliverAt, ScheduleHeaders.Id, ScheduleHeaders.Cancel, ScheduleHeaders.CancelOffset])
+        {
+            marked.Remove(name);
+        }
+        marked.Add(ScheduleHeaders.DeliverAt, dueMs.ToString(CultureInfo.InvariantCulture));
+        return id is null ? marked : marked.Add(ScheduleHeaders.Id, id);
+    }
+
+    public static Headers ForCancellation<TKey>(TKey? key, string id)
+    {
+        CheckId(key, id);
+        return new Headers().Add(ScheduleHeaders.Cancel, id);
+    }
+
+    private static void CheckId<TKey>(TKey? key, string id)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        if (key is null)
+            throw new ArgumentException("An id needs a key, so that all records with the same id reach the same partition.", nameof(key));
+    }
+}

@@ -1,0 +1,110 @@
+using Sluice.Administration;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Xunit;
+
+namespace Sluice.Tests.Client.Administration;
+
+public sealed class ScheduleCallsTests
+{
+    private const long DueMs = 2_000_000_000_000;
+
+    private static MetadataResponse Metadata => new()
+    {
+        Brokers = [new() { Host = "first", Port = 1 }],
+        Topics = [new() { Name = "later", Partitions = [new()] }],
+    };
+
+    [Theory]
+    [InlineData("leaves the setting out", "SLU4070")]
+    [InlineData("hides its value", "SLU4070")]
+    [InlineData("demands DescribeConfigs", "SLU4070")]
+    [InlineData("tells an empty target", "SLU4071")]
+    [InlineData("ignores the listing's tag", "SLU4070")]
+    public Task A_listing_fails_with_the_reason_if_the_broker(string behavior, string id)
+    {
+        var brokers = new ScriptedBrokers((_, key) => key switch
+        {
+            ApiKey.DescribeConfigs => behavior switch
+            {
+                "leaves the setting out" => new DescribeConfigsResponse { Results = [new()] },
+                "hides its value" => Target(null),
+                "demands DescribeConfigs" => new() { Results = [new() { ErrorCode = (short)ErrorCode.TopicAuthorizationFailed }] },
+                "tells an empty target" => Target(""),
+                _ => Target("orders"),
+            },
+            ApiKey.DescribeProducers => Listing(new()),
+            _ => Metadata,
+        });
+        return ScriptedAdmin.RunAsync(brokers, async admin =>
+            Assert.Equal(id, (await Assert.ThrowsAsync<KafkaException>(() => admin.ListScheduledAsync("later"))).Error.Id));
+    }
+
+    [Fact]
+    public Task A_listing_waits_while_the_leader_moves_and_loads()
+    {
+        Queue<ErrorCode> errors = new([ErrorCode.NotLeaderOrFollower, ErrorCode.CoordinatorLoadInProgress, ErrorCode.None]);
+        var brokers = new ScriptedBrokers((_, key) => key switch
+        {
+            ApiKey.DescribeConfigs => Target("orders"),
+            ApiKey.DescribeProducers => Listing(new()
+            {
+                ErrorCode = (short)errors.Dequeue(),
+                Scheduled = new() { IsIncluded = true, PendingCount = 1, Records = [new() { Offset = 7, DueMs = long.MaxValue }] },
+            }),
+            _ => Metadata,
+        });
+        return ScriptedAdmin.RunAsync(brokers, async admin =>
+        {
+            ScheduledRecords listing = await admin.ListScheduledAsync("later");
+
+            Assert.Equal(("orders", new ScheduledRecord(0, 7, DueAt: null)), (listing.Target, Assert.Single(listing.Records)));
+            Assert.Empty(errors);
+        });
+    }
+
+    [Theory]
+    [InlineData(1, 1000)]
+    [InlineData(3, 1000)]
+    [InlineData(5, 2)]
+    public void Pages_have_each_record_once_even_if_partitions_share_due_times_and_offsets(int limit, int brokerLimit)
+    {
+        (long DueMs, long Offset)[][] partitions =
+        [
+            [(DueMs, 0), (DueMs, 1), (DueMs, 2), (DueMs + 1, 3), (long.MaxValue, 4)],
+            [(DueMs, 0), (DueMs, 2), (DueMs + 5, 1)],
+            [(DueMs, 0), (long.MaxValue, 4)],
+        ];
+        List<ScheduledRecord> listed = [];
+        for (bool hasMore = true; hasMore;)
+        {
+            var page = new ScheduledPage(new ScheduledFilter { Limit = limit, After = listed.LastOrDefault() });
+            ScheduledRecords merged = page.Merge("orders", [.. partitions.Select((all, index) => (index, Answer(all, page.Query)))]);
+            Assert.InRange(merged.Records.Count, merged.HasMore ? 1 : 0, limit);
+            listed.AddRange(merged.Records);
+            hasMore = merged.HasMore;
+        }
+
+        Assert.Equal("0/0 1/0 2/0 0/1 0/2 1/2 0/3 1/1 0/4 2/4", string.Join(' ', listed.Select(one => $"{one.Partition}/{one.Offset}")));
+
+        DescribeProducersResponseScheduled Answer((long DueMs, long Offset)[] records, DescribeProducersRequestScheduled query)
+        {
+            var rest = Array.FindAll(records, record => record.CompareTo((query.AfterDueMs, query.AfterOffset)) > 0);
+            int count = Math.Min(query.Limit, brokerLimit);
+            return new()
+            {
+                HasMore = rest.Length > count,
+                Records = [.. rest.Take(count).Select(one => new DescribeProducersResponseScheduledRecord
+                {
+                    DueMs = one.DueMs, Offset = one.Offset,
+                })],
+            };
+        }
+    }
+
+    private static DescribeConfigsResponse Target(string? value) =>
+        new() { Results = [new() { Configs = [new() { Name = "sluice.schedule.target", Value = value }] }] };
+
+    private static DescribeProducersResponse Listing(DescribeProducersResponsePartition partition) =>
+        new() { Topics = [new() { Name = "later", Partitions = [partition] }] };
+}
