@@ -22,9 +22,6 @@ namespace Sluice.Server.Produce;
 /// </summary>
 internal sealed class ScheduleAdmission(PublishedView published, MemoryShares memory)
 {
-    /// <summary>About what the index needs for one pending record.</summary>
-    private const int BytesPerRecord = 128;
-
     private const string NoMemory = "The broker has no memory for more scheduled records, and accepts only batches of cancellations. "
         + "Send the record again later, cancel records, or give the brokers more memory.";
 
@@ -59,7 +56,7 @@ internal sealed class ScheduleAdmission(PublishedView published, MemoryShares me
         if (!CheckSchemas(operation, ref slot, batch, (targetName, target), nowMs)) return false;
 
         bool isBelowLimit = _pending.UsedBytes < memory.NewScheduledRecords;
-        if (isBelowLimit && _pending.HasRoom((long)slot.Header.RecordCount * BytesPerRecord)) return true;
+        if (isBelowLimit && _pending.HasRoom((long)slot.Header.RecordCount * PendingTable.BytesPerRecord)) return true;
         _pending.CountRefusal();
         return RefuseUnlessDuplicate(operation, ref slot, batch.NameNewRecords(NoMemory));
     }

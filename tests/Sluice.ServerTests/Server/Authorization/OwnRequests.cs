@@ -45,6 +45,8 @@ internal static class OwnRequests
         "show a broker's state" => new DescribeLogDirsRequest { IncludeStorage = true },
         "forward a user's groups" => new EnvelopeRequest(),
         "show who uses a topic" => new DescribeProducersRequest { ActivityOfTopic = "t" },
+        "list scheduled records" =>
+            new DescribeProducersRequest { Topics = [new() { Name = "t", PartitionIndexes = [0] }], Scheduled = new() { IsWanted = true } },
         "find the end of a held topic" => SteppedRestores.HeldEndOf("t", token: 1),
         "report log ends for an election" => new BrokerHeartbeatRequest { LogEnds = [] },
         "report load for balancing" => new BrokerHeartbeatRequest { ReplicaSizes = [] },

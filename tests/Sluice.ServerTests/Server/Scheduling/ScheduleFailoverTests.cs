@@ -1,0 +1,90 @@
+using Sluice.Metadata.Scheduling;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Tests.Coordination;
+using Sluice.Tests.Server.Cluster;
+using Xunit;
+
+namespace Sluice.Tests.Server.Scheduling;
+
+/// <summary>Node 1 leads the schedule topic "later", and node 2 leads its target "due".</summary>
+public sealed class ScheduleFailoverTests
+{
+    private readonly SteppedCluster _cluster = ClusterFixture.Run();
+
+    public ScheduleFailoverTests()
+    {
+        Create("due", [2, 3, 1]);
+        Create("later", [1, 3, 2], new CreateTopicsRequestConfig { Name = ScheduleSettings.Target, Value = "due" });
+        Pass(3_000);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_batch_that_the_target_has_committed_is_not_stored_again_when_either_leader_dies(int victim)
+    {
+        Schedule("a", delayMs: 1_000);
+        Schedule("b", delayMs: 2_000);
+        Assert.True(_cluster.RunUntil(() => Node(2).Broker!.Parts.View.Current.Topics.Find("due")![0]!.Log!.HighWatermark == 1));
+
+        Node(victim).Kill();
+        Pass(30_000);
+
+        Assert.Equal(["a", "b"], Delivered());
+    }
+
+    [Fact]
+    public void A_delivery_that_has_begun_is_finished_although_its_record_is_cancelled_and_the_target_is_removed()
+    {
+        Schedule("a", delayMs: 1_000);
+        Schedule("b", delayMs: 20_000);
+        var schedule = Node(1).Broker!.Parts.View.Current.Topics.Find("later")![0]!.Log!;
+        Assert.True(_cluster.RunUntil(() => schedule.HighWatermark == 3));
+        Node(2).Kill();
+
+        SteppedClient client = Node(1).Connect();
+        client.Produce("later", 0, ScheduleRecords.Batch("k", "", "sluice-schedule-cancel=a"), acks: 1);
+        Assert.Equal(ErrorCode.None, client.AlterTopic("later", (ScheduleSettings.Target, null)));
+        Pass(30_000);
+
+        Assert.Equal(["a"], Delivered());
+    }
+
+    [Fact]
+    public void A_leader_whose_clock_jumps_ahead_delivers_nothing_early()
+    {
+        Schedule("a", delayMs: 20_000);
+
+        Node(1).Process!.SetWallClock(TimeSpan.FromSeconds(30), rate: 1);
+        Pass(19_000);
+        Assert.Empty(Delivered());
+        Pass(2_000);
+
+        Assert.Equal(["a"], Delivered());
+    }
+
+    private SteppedMember Node(int id) => _cluster.Members[id - 1];
+
+    private void Pass(long milliseconds) => _cluster.RunUntil(static () => false, milliseconds);
+
+    private void Schedule(string value, long delayMs)
+    {
+        byte[] batch = ScheduleRecords.Batch("k", value, ScheduleRecords.At(_cluster.NowMs + delayMs, id: value));
+        Assert.Equal(ErrorCode.None, (ErrorCode)Node(1).Connect().Produce("later", 0, batch).ErrorCode);
+    }
+
+    private List<string> Delivered()
+    {
+        SteppedMember leader = Node(Node(3).Connect().Metadata("due").Partitions[0].LeaderId);
+        return leader.Connect().ReadAll("due").ConvertAll(static record => record.Value);
+    }
+
+    private void Create(string name, List<int> replicas, params CreateTopicsRequestConfig[] configs)
+    {
+        var topic = new CreateTopicsRequestTopic { Name = name, NumPartitions = -1, ReplicationFactor = -1, Configs = [.. configs] };
+        topic.Assignments.Add(new() { PartitionIndex = 0, BrokerIds = [.. replicas] });
+        var request = new CreateTopicsRequest { Topics = [topic], TimeoutMs = 30_000 };
+        Assert.Equal(0, Node(3).Connect().Call<CreateTopicsResponse>(ApiKey.CreateTopics, 7, request).Topics[0].ErrorCode);
+    }
+}
