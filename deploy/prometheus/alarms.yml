@@ -231,6 +231,15 @@ groups:
           description: Its consumers are gone, hang, or fail at the same record again and again. Read their logs.
           console: /group?name={{ $labels.consumergroup | urlquery }}
 
+      - alert: SluiceScheduleLate
+        expr: max by (job, topic) (sluice_schedule_overdue_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Scheduled records of {{ $labels.topic }} are {{ $value | humanizeDuration }} late."
+          description: The records stay pending. "sluice schedule list" shows whether delivery is blocked, or only behind.
+          console: /topics/{{ $labels.topic }}
+
       - alert: SluiceDeadLettersHeld
         expr: sum by (job, group) (sluice_dead_letters_held) > 0
         for: 5m

@@ -158,6 +158,7 @@ internal sealed class NodeParts
         Groups = Groups,
         ShareStates = ShareStates,
         Sharing = Sharing,
+        Schedules = Schedules,
         FetchSessions = Network.FetchSessions,
         ClientTelemetry = Network.ClientTelemetry,
         Acceptor = Network.Acceptor,

@@ -10,6 +10,7 @@ using Sluice.Server.Replicas.Followers;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Replicas.Repair;
 using Sluice.Server.Replicas.Tiering;
+using Sluice.Server.Scheduling;
 using Sluice.Server.Shares;
 using Sluice.Server.Shares.States;
 using Sluice.Storage.Logs;
@@ -20,6 +21,7 @@ namespace Sluice.Server.Metrics;
 internal sealed class MeasuredBroker
 {
     private readonly DescriptionMetrics _descriptions = new();
+    private readonly ScheduleMetrics _schedules = new();
 
     public required IReadOnlyList<LogDirectory> Directories { get; init; }
 
@@ -45,6 +47,8 @@ internal sealed class MeasuredBroker
 
     public required ShareDelivery Sharing { get; init; }
 
+    public required ScheduledDelivery Schedules { get; init; }
+
     public required FetchSessionCache FetchSessions { get; init; }
 
     public required ClientTelemetry? ClientTelemetry { get; init; }
@@ -66,5 +70,6 @@ internal sealed class MeasuredBroker
         DescriptionRates = _descriptions.ReadRates(node, start, now),
         MinFetchRate = Fetchers.Rates.ReadLowest(now),
         Relay = Partitions.Relay,
+        Schedules = _schedules.Read(Schedules, now),
     };
 }

@@ -33,6 +33,7 @@ internal static class MetricCatalog
         .. MemoryMetrics.All,
         .. TieringMetrics.All,
         .. RelayMetrics.All,
+        .. ScheduleMetrics.All,
     ]);
 
     /// <summary>The metrics of a node that is only a controller.</summary>

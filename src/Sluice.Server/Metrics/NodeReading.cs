@@ -9,6 +9,7 @@ using Sluice.Server.Replicas.Relay;
 using Sluice.Server.Replicas.Repair;
 using Sluice.Server.Replicas.Tiering;
 using Sluice.Server.Runtime;
+using Sluice.Server.Scheduling;
 using Sluice.Server.Shares;
 using Sluice.Server.Shares.DeadLetters;
 
@@ -78,6 +79,9 @@ internal sealed record NodeReading
 
     /// <summary>The dead letters of each share group, or null if the node is no broker.</summary>
     public IReadOnlyDictionary<string, LetterCounts>? DeadLetters { get; init; }
+
+    /// <summary>See <see cref="ScheduleMetrics.Read"/>.</summary>
+    public (IReadOnlyList<ScheduleReading> Partitions, long[]? RecentLatenessMs) Schedules { get; init; } = ([], null);
 
     /// <summary>The metrics that clients have pushed, with the labels of each client.</summary>
     public (string Labels, ClientSeries[] Series)[] Clients { get; init; } = [];

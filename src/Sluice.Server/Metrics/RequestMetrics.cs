@@ -46,7 +46,7 @@ internal static class RequestMetrics
 
     internal static double LongestMs(long[] counts) => Histogram.Quantile(counts, 1) * TimeUnitMs;
 
-    private static IEnumerable<(string Label, double Value)> QuantilesOf(long[] counts, double unit) =>
+    internal static IEnumerable<(string Label, double Value)> QuantilesOf(long[] counts, double unit) =>
         KnownQuantiles.Select(quantile => (quantile.Label, Histogram.Quantile(counts, quantile.Part) * unit));
 
     private static MetricDefinition[] Times(string name, RequestPhase phase, string help) =>

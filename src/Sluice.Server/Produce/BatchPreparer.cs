@@ -141,17 +141,18 @@ internal static class BatchPreparer
             if (error != ErrorCode.None) check = new BatchVerdict { Error = error };
             else bytes = Replace(ref slot, scratch.Compressed.Written, operation.Context.Loop.Buffers).Span;
         }
-        if (!check.IsAccepted)
-        {
-            Refuse(operation, ref slot, check, partition);
-            return work;
-        }
+        if (check.IsAccepted) Accept(ref slot, check, bytes);
+        else Refuse(operation, ref slot, check, partition);
+        return work;
+    }
+
+    private static void Accept(ref ProducePartition slot, in BatchVerdict check, Span<byte> bytes)
+    {
         // With LogAppendTime, the log sets the time again. It must be right here already, because the topic's setting may change until
         // then.
         if (check.NeedsNewTimestamp) RecordBatchEdit.SetTimestamp(bytes, check.TimestampType, check.MaxTimestamp);
         if (!RecordBatchHeader.TryRead(bytes, out slot.Header)) slot.Refuse(ErrorCode.CorruptMessage);
         slot.AwaitsSchemas = false;
-        return work;
     }
 
     private static RequestSchemas? BeginSchemas(ProduceOperation operation, Partition partition, long nowMs)

@@ -46,6 +46,8 @@ public sealed class AlarmCampaign(ITestOutputHelper output)
         await SpoilTopicAsync(shop, first);
         await ExpectAsync(shop.RejectMailAsync, "group='mailers'", "SluiceDeadLettersHeld");
         await shop.DeleteAsync("mails");
+        await ExpectAsync(shop.StrandReminderAsync, "topic='reminders-later'", "SluiceScheduleLate");
+        await shop.DeleteAsync("reminders-later");
         await BreakNodesAsync(second, third);
         foreach (MonitoredNode node in nodes[1..]) node.Start();
         await prometheus.WaitForAsync(AllRun);

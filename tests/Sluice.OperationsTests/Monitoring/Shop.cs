@@ -64,6 +64,21 @@ internal sealed class Shop(string bootstrap) : IAsyncDisposable
         await foreach (ShareRecord<string, string> mail in consumer.ConsumeAsync().Take(1)) mail.Reject();
     }
 
+    /// <summary>Makes the schedule topic "reminders-later", with a record that is two minutes overdue and has lost its target.</summary>
+    public async Task StrandReminderAsync()
+    {
+        const string Later = "reminders-later";
+        const string Delay = "sluice.schedule.delay.ms";
+        await _kafka.Admin.CreateTopicAsync("reminders");
+        var configs = new Dictionary<string, string> { ["sluice.schedule.target"] = "reminders", [Delay] = "3600000" };
+        (await _kafka.Admin.CreateTopicsAsync([new(Later) { Configs = configs }]))[0].EnsureSuccess();
+        await using IProducer<string, string> producer = _kafka.CreateProducer<string, string>();
+        await producer.ProduceAsync(
+            new ProducerRecord<string, string>(Later, "key", "pay") { Timestamp = DateTimeOffset.UtcNow.AddMinutes(-2) });
+        await DeleteAsync("reminders");
+        await _kafka.Admin.AlterConfigAsync(ConfigTarget.Topic(Later), [ConfigChange.Set(Delay, "0")]);
+    }
+
     public Task ScrubAsync(string topic) => _kafka.Admin.StartScrubAsync([1], new Uuid(1, 1), topic);
 
     public Task DeleteAsync(string topic) => _kafka.Admin.DeleteTopicAsync(topic);

@@ -231,3 +231,19 @@ tests:
       - eval_time: 16m
         expr: count by (culprit) (ALERTS{alertname="SluiceNodeWarning", alertstate="firing"})
         exp_samples: [{ labels: '{culprit="1"}', value: 1 }]
+
+  - name: Scheduled records are late also if their leader changes, but not during a burst that ends
+    interval: 1m
+    input_series:
+      - { series: 'sluice_schedule_overdue_seconds{job="sluice", instance="a", topic="stuck"}', values: 120+60x3 stale }
+      - { series: 'sluice_schedule_overdue_seconds{job="sluice", instance="b", topic="stuck"}', values: _x4 360+60x4 }
+      - { series: 'sluice_schedule_overdue_seconds{job="sluice", instance="a", topic="burst"}', values: 0 0 0 30 90 150 210 0 0 }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: SluiceScheduleLate
+        exp_alerts:
+          - exp_labels: { job: sluice, topic: stuck, severity: warning }
+            exp_annotations:
+              summary: Scheduled records of stuck are 8m 0s late.
+              description: The records stay pending. "sluice schedule list" shows whether delivery is blocked, or only behind.
+              console: /topics/stuck
