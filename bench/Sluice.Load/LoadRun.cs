@@ -28,7 +28,8 @@ internal sealed class LoadRun(Options options) : IDisposable
         using var tsv = new TsvFile(options.Tsv);
         var comparison = new Comparison(options, new Random(options.Seed), tsv, _abandoned.Token);
         using var java = new JavaProducers();
-        var place = new RunPlace(_directory, options.SettingsFor, options.Rate) { Java = java };
+        using var openMessaging = new JavaProgram("OpenMessaging.java", heapMiB: 1024);
+        var place = new RunPlace(_directory, options.SettingsFor, options.Rate) { Java = java, OpenMessaging = openMessaging };
         var table = new ResultTable(Console.Out, options.Servers[0].Name, options.Servers.Exists(s => s.Kind == ServerKind.Floor));
         WriteConditions();
         table.WriteHeader();

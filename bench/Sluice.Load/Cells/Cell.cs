@@ -15,8 +15,8 @@ internal abstract record Cell(string Name)
     /// <summary>What the server has besides, which the work does not touch.</summary>
     public IdleSize Beside { get; init; }
 
-    /// <summary>The name of the cell that does the same work beside a tenth as much.</summary>
-    public string? Smaller { get; init; }
+    /// <summary>The name of a cell with the same work, but a tenth of the size or no TLS. The summary divides by its cost.</summary>
+    public string? ComparedWith { get; init; }
 
     /// <summary>How many times longer than usual the warm-up is.</summary>
     public double WarmTimes { get; init; } = 1;

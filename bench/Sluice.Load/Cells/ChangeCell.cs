@@ -28,7 +28,7 @@ internal sealed record ChangeCell(string Name, ChangeKind Kind) : Cell(Name)
         {
             Title = string.Create(CultureInfo.InvariantCulture, $"{kind.Title} beside {size:N0}"),
             Beside = new IdleSize(size, 1, size),
-            Smaller = size == Few ? null : $"change-{kind.Name}-1k",
+            ComparedWith = size == Few ? null : $"change-{kind.Name}-1k",
         };
 
     public override string Unit => "CPU-ms/change";

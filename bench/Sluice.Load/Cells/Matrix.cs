@@ -19,6 +19,7 @@ internal static class Matrix
         },
         .. KcatCell.All,
         .. JavaProducerCell.All,
+        .. RecompressionCell.All,
         new ClosedLoopCell("sustained-1m", false, 1_000_000, 4, 2, 4_300)
         {
             Title = "1 MB batches, 4 GiB on end", WarmRequests = 400, WarmTimes = 0.5, KeepsDiskBusy = true,
@@ -55,7 +56,7 @@ internal static class Matrix
         new SessionCell("session-300", 1_000) { Title = "waiting consumer, 300 idle partitions", Beside = new(3, 100) },
         new SessionCell("session-3000", 250)
         {
-            Title = "waiting consumer, 3,000 idle partitions", Beside = new(30, 100), Smaller = "session-300", WarmTimes = 0.5,
+            Title = "waiting consumer, 3,000 idle partitions", Beside = new(30, 100), ComparedWith = "session-300", WarmTimes = 0.5,
         },
         .. ChangeCell.All,
         new ClosedLoopCell("produce-flush-1", false, 1024, 1, 1, 4_000) { IsFlushed = true },
@@ -75,9 +76,19 @@ internal static class Matrix
         new ClosedLoopCell("token-groups-200", false, 1024, 8, 5, 100_000) { HasTls = true, TokenGroups = 200 },
         new ClosedLoopCell("tls-produce-1k-8", false, 1024, 8, 5, 40_000) { HasTls = true, WarmRequests = 200_000 },
         new ClosedLoopCell("tls-produce-1k-1", false, 1024, 1, 1, 10_000) { HasTls = true },
-        new ClosedLoopCell("tls-produce-1m", false, 1_000_000, 4, 2, 500) { HasTls = true, WarmRequests = 500 },
+        new ClosedLoopCell("tls-produce-1m", false, 1_000_000, 4, 2, 500)
+        {
+            Title = "TLS: 1 MB batches", HasTls = true, WarmRequests = 500,
+        },
         new ClosedLoopCell("tls-fetch-1k", true, 1024, 8, 1, 30_000) { HasTls = true, WarmRequests = 150_000 },
-        new ClosedLoopCell("tls-fetch-1m", true, 1 << 20, 4, 1, 1 << 10) { HasTls = true, WarmRequests = 2 << 10 },
+        new ClosedLoopCell("tls-fetch-1m", true, 1 << 20, 4, 1, 1 << 10)
+        {
+            Title = "TLS: reading in bulk", HasTls = true, WarmRequests = 2 << 10,
+        },
+        new LoginCell("tls-scram-logins", 400, AtATime: 4)
+        {
+            Title = "short connections with TLS and SCRAM", Counted = "conn", WarmTimes = 3,
+        },
         new HostileCell("hostile-many", 10_000, Addresses: 250) { AlsoUnit = "ms for a new client to log in", MostPairs = 5 },
         new HostileCell("hostile-same", 10_000, Addresses: 1) { AlsoUnit = "ms for a new client to log in", MostPairs = 5 },
         new HostileCell("hostile-varied", 10_000, Addresses: 1, VariesHellos: true) { MostPairs = 5 },
@@ -104,7 +115,7 @@ internal static class Matrix
         new ClosedLoopCell("cluster-write-3000", false, 1024, 1, 1, 400)
         {
             Title = "3 nodes: one write, 3,000 idle partitions", Nodes = 3, Partitions = 1, Beside = new(30, 100), WarmRequests = 400,
-            Smaller = "cluster-write-300",
+            ComparedWith = "cluster-write-300",
         },
         // Kafka works on one request of a connection at a time. With fewer producers, records would wait for the ones before them.
         new TailCell("cluster-latency", 250, 0)
@@ -117,6 +128,7 @@ internal static class Matrix
         new StoreRequestsCell("bill-requests") { AlsoUnit = "GETs", MostPairs = 1, KeepsDiskBusy = true },
         new FailoverCell("cluster-failover-broker", IsController: false, 30) { Nodes = 3, MostPairs = 2 },
         new FailoverCell("cluster-failover-controller", IsController: true, 30) { Nodes = 3, MostPairs = 2 },
+        .. OpenMessagingCell.All,
         new ProductionCell("production", Partitions: 1_000, BatchesPerSecond: 50, Seconds: 7)
         {
             Title = "3 nodes: TLS, ACLs, lz4, 3 groups", Nodes = 3, Counted = "records", AlsoUnit = "ms p99 of the acknowledgement",
@@ -132,7 +144,7 @@ internal static class Matrix
         },
         new ManyPartitionsCell("node-50k", Topics: 50, PartitionsPerTopic: 1_000)
         {
-            Title = "50,000 partitions", AlsoUnit = "s to stop", MostPairs = 3, KeepsDiskBusy = true, Smaller = "node-5k",
+            Title = "50,000 partitions", AlsoUnit = "s to stop", MostPairs = 3, KeepsDiskBusy = true, ComparedWith = "node-5k",
         },
         new ManyPartitionsCell("node-cold-50k", Topics: 50, PartitionsPerTopic: 1_000)
         {

@@ -11,6 +11,8 @@ internal sealed record RunPlace(string Directory, Func<Servers.ServerSource, str
 
     public required JavaProducers Java { get; init; }
 
+    public required JavaProgram OpenMessaging { get; init; }
+
     /// <summary>Returns a new name. All names have the same length, so that all requests have the same size.</summary>
     public string NextTopic() => string.Create(
         System.Globalization.CultureInfo.InvariantCulture, $"load-{Environment.ProcessId % 100_000:D5}-{++_topics:D5}");

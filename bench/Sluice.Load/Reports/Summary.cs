@@ -36,7 +36,7 @@ internal sealed class Summary
     {
         string each = string.Join(" : ", _brokers.Select(Label));
         string[] ratio = _kafka is null || _sluice is null ? [] : [$"{Label(_kafka)} ÷ {Label(_sluice)}"];
-        string[] titles = ["Work", "Unit", .. _servers.Select(Label), .. ratio, $"Per second, {each}", "p99 ms", "Also"];
+        string[] titles = ["Work", "Unit", .. _servers.Select(Label), .. ratio, $"Per second, {each}", "p99 ms", "p99.9 ms", "Also"];
         output.WriteLine($"| {string.Join(" | ", titles)} |");
         output.WriteLine($"|{string.Concat(titles.Select(_ => "---|"))}");
         foreach (CellRuns cell in _cells) output.WriteLine($"| {string.Join(" | ", Row(cell))} |");
@@ -79,6 +79,7 @@ internal sealed class Summary
         if (_kafka is not null && _sluice is not null) yield return double.IsNaN(Ratio(cell)) ? "" : $"**{Figures.Short(Ratio(cell))}**";
         yield return cell.Unit.StartsWith("CPU-", StringComparison.Ordinal) ? Medians(cell, "count_per_s") : "";
         yield return Medians(cell, "p99_ms");
+        yield return Medians(cell, "p999_ms");
         yield return string.Join("; ", Remarks(cell));
     }
 
@@ -86,8 +87,8 @@ internal sealed class Summary
     {
         if (Medians(cell, "also") is { Length: > 0 } also) yield return $"{also} {cell.AlsoUnit}";
         if (cell.Cell is ManyPartitionsCell && Medians(cell, "rss_mib") is { Length: > 0 } memory) yield return $"{memory} MiB when idle";
-        if (Array.Find(_cells, other => other.Name == cell.Cell?.Smaller) is { } smaller)
-            yield return $"{Each(cell, server => cell.Cost(server) / smaller.Cost(server))} × `{smaller.Name}`";
+        if (Array.Find(_cells, other => other.Name == cell.Cell?.ComparedWith) is { } compared)
+            yield return $"{Each(cell, server => cell.Cost(server) / compared.Cost(server))} × `{compared.Name}`";
     }
 
     private string Medians(CellRuns cell, string column) => Each(cell, server => cell.Of(server, column).Median);

@@ -21,6 +21,14 @@ internal static class SecureListener
     /// <summary>The settings with which the nodes use this listener among themselves too. It must have logins.</summary>
     public static string[] BetweenNodes => [$"inter.broker.listener.name={Name}", "sasl.mechanism.inter.broker.protocol=PLAIN"];
 
+    /// <summary>The lines of a properties file with which Apache's Java clients use this listener. It must have logins.</summary>
+    public static string[] JavaClientSettings =>
+    [
+        "security.protocol=SASL_SSL", "ssl.truststore.type=PEM",
+        $"ssl.truststore.certificates={Authority.AuthorityPem.ReplaceLineEndings("\\n")}", "sasl.mechanism=PLAIN",
+        $"sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username={User} password={Password};",
+    ];
+
     public static string[] Settings(bool hasLogins, string mechanisms = "PLAIN")
     {
         string[] tls = [.. Authority.ToSettings(Authority.IssueNode("CN=node", "127.0.0.1")).Select(pair => $"{pair.Key}={pair.Value}")];

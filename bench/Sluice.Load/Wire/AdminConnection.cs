@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using Sluice.Load.Servers;
 using Sluice.Protocol;
@@ -9,7 +10,7 @@ using Sluice.Protocol.Wire;
 
 namespace Sluice.Load.Wire;
 
-/// <summary>A blocking connection for transactions, share groups, and everything that is not measured.</summary>
+/// <summary>A blocking connection for transactions, share groups, logins, and everything that is not measured.</summary>
 internal sealed class AdminConnection : IDisposable
 {
     private const int MostAttempts = 6000;
@@ -19,6 +20,7 @@ internal sealed class AdminConnection : IDisposable
     private const int ClientRetryMs = 20;
 
     private readonly Socket _socket;
+    private readonly SslStream? _tls;
 
     public AdminConnection(Endpoint endpoint)
     {
@@ -26,10 +28,13 @@ internal sealed class AdminConnection : IDisposable
         try
         {
             _socket.Connect(IPAddress.Parse(endpoint.Host), endpoint.Port);
+            if (!endpoint.HasTls) return;
+            _tls = new SslStream(new NetworkStream(_socket));
+            _tls.AuthenticateAsClient(SecureListener.CreateClientOptions());
         }
-        catch (SocketException)
+        catch
         {
-            _socket.Dispose();
+            Dispose();
             throw;
         }
     }
@@ -137,7 +142,11 @@ internal sealed class AdminConnection : IDisposable
     /// <summary>Empties the files of the floor.</summary>
     public void RenewFloor() => Ask(FloorRequests.Renew());
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose()
+    {
+        _tls?.Dispose();
+        _socket.Dispose();
+    }
 
     /// <summary>Sends a request, and returns the response without its length.</summary>
     public byte[] Ask(byte[] frame)
@@ -146,7 +155,11 @@ internal sealed class AdminConnection : IDisposable
         return Receive();
     }
 
-    public void Send(byte[] frame) => _socket.Send(frame);
+    public void Send(byte[] frame)
+    {
+        if (_tls is null) _socket.Send(frame);
+        else _tls.Write(frame);
+    }
 
     /// <summary>Returns the next response without its length.</summary>
     public byte[] Receive()
@@ -183,7 +196,7 @@ internal sealed class AdminConnection : IDisposable
     {
         while (!into.IsEmpty)
         {
-            int count = _socket.Receive(into);
+            int count = _tls?.Read(into) ?? _socket.Receive(into);
             if (count == 0) throw new IOException("the server closed the connection");
             into = into[count..];
         }
