@@ -5,10 +5,20 @@ namespace Sluice.Administration;
 /// <summary>ACLs. The results in a response don't name their items, but have the order of the request.</summary>
 internal sealed class AclAdmin(AdminCalls calls, AdminRequests requests)
 {
+    private static readonly AclOperation[] Operations =
+        Array.FindAll(Enum.GetValues<AclOperation>(), static operation => operation > AclOperation.All);
+
+    private static volatile OperationList? _lastRead;
+
     /// <summary>Reads a field that has a bit for each operation. Returns null if the broker has left it out.</summary>
-    public static IReadOnlyList<AclOperation>? ReadOperations(int bits) => bits == int.MinValue
-        ? null
-        : [.. Enum.GetValues<AclOperation>().Where(operation => operation > AclOperation.All && (bits & (1 << (int)operation)) != 0)];
+    public static IReadOnlyList<AclOperation>? ReadOperations(int bits)
+    {
+        if (bits == int.MinValue) return null;
+
+        // A user has the same permissions for most topics, so their descriptions share one read-only list.
+        if (_lastRead is not { } last || last.Bits != bits) _lastRead = last = new OperationList(bits);
+        return last.Allowed;
+    }
 
     public Task<IReadOnlyList<Acl>> ListAclsAsync(AclFilter filter, CancellationToken cancellationToken) => calls.RunAsync(
         async Task<IReadOnlyList<Acl>> (token) =>
@@ -118,5 +128,12 @@ internal sealed class AclAdmin(AdminCalls calls, AdminRequests requests)
             ? AdminErrors.OfController($"delete an ACL of {failed.Principal}", failed.ErrorCode, failed.ErrorMessage)
             : AdminErrors.OfController("delete ACLs", result.ErrorCode, result.ErrorMessage);
         return new(filter, [.. result.MatchingAcls.Select(ReadDeleted)], error);
+    }
+
+    private sealed class OperationList(int bits)
+    {
+        public int Bits { get; } = bits;
+
+        public IReadOnlyList<AclOperation> Allowed { get; } = [.. Operations.Where(operation => (bits & (1 << (int)operation)) != 0)];
     }
 }

@@ -48,7 +48,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
             catch (KafkaException failure) when (HasPatience(begin) && IsWorthRepeating(failure.Error, ref firstUnknownTopic))
             {
                 last = failure;
-                requests.ForgetRecentBroker();
+                requests.ForgetRoutes();
                 if (failure.Error.Code == ErrorCode.NotController) requests.FindsController = true;
             }
             catch (OperationCanceledException canceled)

@@ -269,6 +269,8 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
 
     public IAdminClient WithSilenceLimit(TimeSpan limit, TimeProvider? time) => _cluster.WithSilenceLimit(limit, time);
 
+    public IAdminClient WithKnownLeaders(IEnumerable<TopicDescription> topics) => _cluster.WithKnownLeaders(topics);
+
     public Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken) =>
         _cluster.UnregisterBrokerAsync(broker, cancellationToken);
 

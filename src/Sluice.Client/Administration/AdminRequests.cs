@@ -24,6 +24,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
 
     private volatile bool _findsController;
     private volatile BrokerConnection? _recent; // the connection to the broker that has responded last
+    private volatile KnownLeaders? _knownLeaders; // null once a call has failed
 
     /// <summary>
     /// True if requests for the controller must go to it. Brokers forward them since Kafka 3.3; those with ZooKeeper say that they are not
@@ -58,6 +59,12 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     public AdminRequests WithSilenceLimit(TimeSpan limit, TimeProvider? time) => new(runtime, metadata, connections)
     {
         Only = Only, Patience = Patience ?? limit, Silence = new SilenceLimit(limit, time ?? runtime.Time), _recent = _recent,
+    };
+
+    /// <inheritdoc cref="IClusterAdmin.WithKnownLeaders"/>
+    public AdminRequests WithKnownLeaders(IEnumerable<TopicDescription> topics) => new(runtime, metadata, connections)
+    {
+        Only = Only, Patience = Patience, Silence = Silence, _recent = _recent, _knownLeaders = new KnownLeaders(topics),
     };
 
     /// <summary>Sends a request that every broker can handle.</summary>
@@ -109,8 +116,11 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         }
     }
 
-    /// <summary>Lets the next request go to any broker. Must be called after a failure, because another one may know more.</summary>
-    public void ForgetRecentBroker() => _recent = null;
+    /// <summary>
+    /// Lets the next request go to any broker, and makes it look for leaders again. Must be called after a failure, because another broker
+    /// may know more.
+    /// </summary>
+    public void ForgetRoutes() => (_recent, _knownLeaders) = (null, null);
 
     /// <summary>Sends a request that the controller decides.</summary>
     public async Task<TResponse> SendToControllerAsync<TResponse>(
@@ -187,6 +197,13 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     public async Task<BrokerNode> FindBrokerAsync(int id, CancellationToken cancellationToken) =>
         (await FindBrokersAsync([id], cancellationToken).Stay()).Single();
 
+    /// <summary>Returns the broker that the caller takes for a leader. With known leaders, its last known address is used.</summary>
+    /// <exception cref="KafkaException">There is no such broker.</exception>
+    public Task<BrokerNode> FindLeadingBrokerAsync(int id, CancellationToken cancellationToken) =>
+        _knownLeaders is not null && metadata.Nodes.FindBroker(id) is { } address
+            ? Task.FromResult(new BrokerNode(id, address))
+            : FindBrokerAsync(id, cancellationToken);
+
     /// <summary>Returns some of the brokers that are running.</summary>
     public async Task<Routes<int>> FindBrokersAsync(IReadOnlyList<int> ids, CancellationToken cancellationToken)
     {
@@ -201,7 +218,16 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     }
 
     /// <summary>Returns the leaders of partitions.</summary>
-    public async Task<Routes<TopicPartition>> FindLeadersAsync(
+    public Task<Routes<TopicPartition>> FindLeadersAsync(IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
+    {
+        if (_knownLeaders?.FindRoutes(partitions, metadata.Nodes) is not { } routes)
+            return AskForLeadersAsync(partitions, cancellationToken);
+        routes.IsReplacedAsync = async (leader, led, token) =>
+            (await AskForLeadersAsync(led, token).Stay()).ByBroker.Keys.Any(now => now != leader);
+        return Task.FromResult(routes);
+    }
+
+    private async Task<Routes<TopicPartition>> AskForLeadersAsync(
         IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
     {
         var first = new PackedMetadata();

@@ -28,7 +28,7 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests, IAdmi
         return calls.RunAsync<IReadOnlyList<AdminResult<TopicPartition, ReplicaBatches>>>(
             async token =>
             {
-                BrokerNode node = await requests.FindBrokerAsync(broker, token).Stay();
+                BrokerNode node = await requests.FindLeadingBrokerAsync(broker, token).Stay();
                 var response = await requests.SendAsync<FetchResponse>(
                     node, ApiKey.Fetch, _ => request, token, FetchResponseReader.LastVersionWithNames).Stay();
                 AdminErrors.OfBroker($"read the replicas of broker {broker}", response.ErrorCode).ThrowIfAny();
@@ -64,7 +64,7 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests, IAdmi
 
         async Task<AdminResult<int, StoredBatches>> FetchAsync(CancellationToken token)
         {
-            BrokerNode node = await requests.FindBrokerAsync(leader, token).Stay();
+            BrokerNode node = await requests.FindLeadingBrokerAsync(leader, token).Stay();
             (ResponseFrame frame, short version) = await requests.SendForFrameAsync(
                 node, ApiKey.Fetch, request, LastVersionOfLeaders, token).Stay();
             using (frame)

@@ -34,6 +34,13 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
         return new AdminClient(calls.With(limited), limited);
     }
 
+    public IAdminClient WithKnownLeaders(IEnumerable<TopicDescription> topics)
+    {
+        ArgumentNullException.ThrowIfNull(topics);
+        AdminRequests informed = requests.WithKnownLeaders(topics);
+        return new AdminClient(calls.With(informed), informed);
+    }
+
     public IAdminClient Through(BrokerDescription broker)
     {
         ArgumentNullException.ThrowIfNull(broker);

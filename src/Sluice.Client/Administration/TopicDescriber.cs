@@ -63,10 +63,20 @@ internal sealed class TopicDescriber(AdminRequests requests)
     private static AdminResult<string, TopicDescription> Result(
         string name, Uuid id, bool isInternal, IEnumerable<PartitionDescription> partitions, short code, int operations)
     {
-        PartitionDescription[] sorted = [.. partitions.DistinctBy(static one => one.Id).OrderBy(static one => one.Id)];
+        PartitionDescription[] sorted = [.. partitions];
+        if (!IsNumberedInOrder(sorted)) sorted = [.. sorted.DistinctBy(static one => one.Id).OrderBy(static one => one.Id)];
         Error? error = sorted.Length > 0 ? null : AdminErrors.OfBroker($"describe the topic \"{name}\"", code);
         var topic = new TopicDescription(name, id, isInternal, sorted) { AuthorizedOperations = AclAdmin.ReadOperations(operations) };
         return new AdminResult<string, TopicDescription>(name, topic, error);
+    }
+
+    private static bool IsNumberedInOrder(PartitionDescription[] partitions)
+    {
+        for (int i = 0; i < partitions.Length; i++)
+        {
+            if (partitions[i].Id != i) return false;
+        }
+        return true;
     }
 
     private static AdminResult<string, TopicDescription> Read(MetadataResponseTopic topic) => Result(

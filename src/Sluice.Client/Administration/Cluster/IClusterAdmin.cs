@@ -48,6 +48,13 @@ public interface IClusterAdmin
     /// <param name="time">The clock for the limit, or null for that of the client.</param>
     IAdminClient WithSilenceLimit(TimeSpan limit, TimeProvider? time = null) => this as IAdminClient ?? throw new NotSupportedException();
 
+    /// <summary>
+    /// Returns a client that reads offsets and batches from the leaders in these descriptions, instead of asking the cluster for
+    /// them before each call. That halves the requests of a program that polls. Once a call has to be repeated, it asks as usual.
+    /// </summary>
+    /// <param name="topics">Topics that this client has just described. Take a new client whenever you describe them again.</param>
+    IAdminClient WithKnownLeaders(IEnumerable<TopicDescription> topics) => this as IAdminClient ?? throw new NotSupportedException();
+
     /// <summary>Removes a broker that will not come back from the metadata of the cluster. Stop it first. It needs Kafka 2.8.</summary>
     Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken = default);
 
