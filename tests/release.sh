@@ -75,7 +75,7 @@ alone samples --rounds $(n 2)
 alone outages --faults $(pick "$(n 4)" "${faults[@]}")
 alone moves --megabytes 40 --rounds $(n 2)
 alone scale --partitions 50000 --topics 2000 --groups 2000 --logs 500
-alone console PROGRAM 10000 $(n 3)
+alone console PROGRAM 1000,10000 $(n 3)
 named planted # it judges the simulations
 named mutate --count $(n 20) # it judges the tests
 named tools # it judges recordings of Apache Kafka

@@ -3,7 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import type { SluiceNode } from "../tests/SluiceNode";
 import { median } from "./pages";
 
-const loads = { "50,000/s": ["--rate", "50000", "--duration", "4s"], "full speed": ["--duration", "2s", "--count", "10000000"] };
+// With 1,000 topics, the snapshot is refreshed about every six seconds. A shorter run would pay for a whole refresh or for none.
+const loads = { "50,000/s": ["--rate", "50000", "--duration", "12s"], "full speed": ["--duration", "2s", "--count", "10000000"] };
 const figures = ["cpuNsPerRecord", "percentOfCore", "recordsPerSecond", "p99Ms"] as const;
 
 type Run = { load: string; watched: boolean } & Record<(typeof figures)[number], number>;

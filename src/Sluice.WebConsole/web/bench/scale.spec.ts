@@ -1,14 +1,13 @@
 // `./campaign console` runs this. It needs Linux, and a machine on which nothing else runs.
-import { expect, test } from "@playwright/test";
+import { expect, test, type Page, type TestInfo } from "@playwright/test";
 import { writeFileSync } from "node:fs";
 import { SluiceNode } from "../tests/SluiceNode";
 import { timePage } from "./pages";
 import { compareProducing } from "./producing";
 
-const topicCount = Number(process.env.SLUICE_SCALE_TOPICS ?? 10_000);
+const topicCounts = (process.env.SLUICE_SCALE_TOPICS ?? "1000,10000").split(",").map(Number);
 const rounds = Number(process.env.SLUICE_SCALE_ROUNDS ?? 5);
 const topicsPerGroup = 10;
-const groupCount = Math.ceil(topicCount / topicsPerGroup);
 const limitMs = 200;
 
 const paths = [
@@ -28,10 +27,15 @@ const paths = [
   "/access",
 ];
 
-test(`the console is quick and harmless with ${topicCount} topics and ${groupCount} groups`, async ({ page }, info) => {
+for (const topicCount of topicCounts) {
+  test(`the console is quick and harmless with ${topicCount} topics`, ({ page }, info) => measure(page, info, topicCount));
+}
+
+async function measure(page: Page, info: TestInfo, topicCount: number) {
+  const groupCount = Math.ceil(topicCount / topicsPerGroup);
   const node = await SluiceNode.start({ "log.segment.delete.delay.ms": "0" });
   try {
-    await fill(node, info.outputPath("offsets.csv"));
+    await fill(node, topicCount, info.outputPath("offsets.csv"));
     const overview = await node.api<{ freshness: { intervalMs: number } }>("GET", "overview");
     expect(overview).toMatchObject({ topics: topicCount, groups: groupCount });
     console.log(`While somebody looks, the snapshot is refreshed every ${overview.freshness.intervalMs} ms.`);
@@ -52,10 +56,10 @@ test(`the console is quick and harmless with ${topicCount} topics and ${groupCou
   } finally {
     await node.stop();
   }
-});
+}
 
 /** Each group has offsets in ten topics, and lags in one of them. */
-async function fill(node: SluiceNode, file: string) {
+async function fill(node: SluiceNode, topicCount: number, file: string) {
   const topics = Array.from({ length: topicCount }, (_, index) => `topic-${index}`);
   for (let first = 0; first < topicCount; first += 1000) await node.run("topic", "create", "-p", "1", ...topics.slice(first, first + 1000));
   for (let index = 0; index < topicCount; index += topicsPerGroup) {
