@@ -3,6 +3,7 @@ using Sluice.Base.Linux.Kerberos;
 using Sluice.Base.Transports.Sockets;
 using Sluice.Cli;
 using Sluice.Cli.Commands.Images;
+using Sluice.Cli.Hosting;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Tools;
 using Sluice.Security;
@@ -17,5 +18,8 @@ string[] words = MultiCall.ToolName() is { } tool ? [tool, .. args] : args;
 // This must come before the first socket, even one that only finds a free port. It changes the whole process and suits only nodes,
 // so it doesn't belong in CommandLine, which tests call in their own process.
 if (words is ["up" or "server" or "kafka-server-start" or "kafka-server-start.sh", ..] or [ImageCommand.Name, "run", ..])
+{
     SocketsTransport.CompleteInline();
+    PoolThreads.SleepWithoutSpinning();
+}
 return CommandLine.Run(words, Terminal.OfProcess());

@@ -8,6 +8,16 @@ internal static class PoolThreads
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
+    /// <summary>
+    /// Lets a pool thread sleep as soon as it has no work. In a node, the pool only serves occasional requests, such as those of the web
+    /// console, and spinning after each would take a quarter of their CPU time. It must be called before the pool is first used.
+    /// </summary>
+    public static void SleepWithoutSpinning()
+    {
+        // On Windows, the pool also reports the events of all sockets.
+        if (!OperatingSystem.IsWindows()) AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", "0");
+    }
+
     /// <summary>Returns at once; the threads are created in the background.</summary>
     public static void Create()
     {

@@ -12,6 +12,11 @@ internal sealed class Tails(Turns turns)
     private const double MessagesPerSecond = 200;
     private const double LooksPerSecond = 4;
 
+    /// <summary>A tail that skips so many messages in one look shows only a sample, and one sample a second is enough.</summary>
+    private const int SamplingMessages = 10 * MaxMessages;
+
+    private const double SamplesPerSecond = 1;
+
     // All tails share these rates.
     private const double SharedBytesPerSecond = 4 << 20;
     private const double SharedLooksPerSecond = 16;
@@ -20,10 +25,11 @@ internal sealed class Tails(Turns turns)
     private readonly Slots _running = new(MaxTails);
 
     /// <summary>Returns how long a tail rests after a look.</summary>
-    public static TimeSpan FindRest(int messages, long bytes, int partitions, int tails)
+    public static TimeSpan FindRest(int messages, long bytes, int partitions, int tails, long skipped = 0)
     {
+        double own = Math.Max(1 / (skipped >= SamplingMessages ? SamplesPerSecond : LooksPerSecond), messages / MessagesPerSecond);
         double shared = Math.Max(1 / SharedLooksPerSecond, Math.Max(bytes / SharedBytesPerSecond, partitions / SharedPartitionsPerSecond));
-        return TimeSpan.FromSeconds(Math.Max(shared * tails, Math.Max(1 / LooksPerSecond, messages / MessagesPerSecond)));
+        return TimeSpan.FromSeconds(Math.Max(shared * tails, own));
     }
 
     public async Task RunAsync(Call call, Feed feed)
@@ -63,7 +69,7 @@ internal sealed class Tails(Turns turns)
             if (page.Position != position || notes?.SequenceEqual(page.Notes) != true)
                 await feed.SendAsync(page, MessagesJson.Default.MessagePage);
             (position, notes) = (page.Position, page.Notes);
-            TimeSpan rest = FindRest(page.Messages.Count, page.ReadBytes, partitions, _running.Taken);
+            TimeSpan rest = FindRest(page.Messages.Count, page.ReadBytes, partitions, _running.Taken, page.Remaining);
             await Task.Delay(rest, call.Time, call.Cancellation);
         }
     }

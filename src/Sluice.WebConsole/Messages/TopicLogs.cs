@@ -29,7 +29,7 @@ internal sealed class TopicLogs(IAdminClient admin, TopicDescription topic, Reco
     public static async Task<TopicLogs> OpenAsync(Call call, string name, CancellationToken cancellation)
     {
         TopicDescription topic = await call.Admin.DescribeTopicAsync(name, cancellation);
-        var logs = new TopicLogs(call.Admin, topic, call.CreateDecoder(topic.Name, topic.Id), cancellation);
+        var logs = new TopicLogs(call.Admin.WithKnownLeaders([topic]), topic, call.CreateDecoder(topic.Name, topic.Id), cancellation);
         IReadOnlyList<PartitionDescription> wanted = string.IsNullOrEmpty(call.Query("partition"))
             ? topic.Partitions
             : [logs.FindPartition((int)call.Number("partition", 0, 0, int.MaxValue))];

@@ -18,9 +18,9 @@ internal sealed class OverviewPage(ClusterSnapshot snapshot, Histories histories
 
     public int BrokersUp => snapshot.Cluster.Brokers.Count(static broker => !broker.IsFenced);
 
-    public int Topics => OwnTopics.Count();
+    public int Topics => snapshot.OwnTopics.Count;
 
-    public int Partitions => OwnTopics.Sum(static topic => topic.Partitions);
+    public int Partitions => snapshot.OwnPartitionCount;
 
     public int Groups => snapshot.Groups.Count;
 
@@ -32,14 +32,15 @@ internal sealed class OverviewPage(ClusterSnapshot snapshot, Histories histories
 
     public IReadOnlyList<BrokerStorage> Storage => snapshot.Storage;
 
-    public IEnumerable<TopicRow> BusiestTopics => OwnTopics
-        .Where(static topic => topic.RecordsPerSecond > 0).OrderByDescending(static topic => topic.RecordsPerSecond).Take(MostRows);
+    public IEnumerable<TopicRow> BusiestTopics => snapshot.CreateTopicRows(
+    [
+        .. snapshot.OwnTopics.Where(static topic => topic.RecordsPerSecond > 0).OrderByDescending(static topic => topic.RecordsPerSecond)
+            .ThenBy(static topic => topic.Description.Name, StringComparer.Ordinal).Take(MostRows),
+    ]);
 
     public IEnumerable<GroupRow> LaggingGroups => snapshot.GroupRows
         .Where(static group => group.Lag > 0 || group.LagAtLeast is not null)
         .OrderByDescending(static group => group.Lag ?? group.LagAtLeast).Take(MostRows).Select(histories.AddTrend);
 
     public IReadOnlyList<ClusterEvent> Events => snapshot.Events;
-
-    private IEnumerable<TopicRow> OwnTopics => snapshot.TopicRows.Where(static topic => !topic.IsInternal);
 }

@@ -55,7 +55,7 @@ internal static class TopicsApi
         GroupListing[] readers =
         [
             .. from one in snapshot.Groups.Values
-               where one.ListTopics().Contains(name)
+               where one.ReadsAny(topic => topic == name)
                orderby one.InTopic(name).Positions.Sum(static position => position.Lag) descending
                select one.Listing,
         ];
@@ -68,7 +68,7 @@ internal static class TopicsApi
         await groupReader.MeasureAsync(groups, topics);
         GroupRow[] rows = [.. groups.Select(one => call.Watch.Histories.AddTrend(one.ToRow(reading.Now)))];
         WatchedTopic topic = topics.Topics[name];
-        double? rate = snapshot.TopicRows.FirstOrDefault(row => row.Name == name)?.RecordsPerSecond;
+        double? rate = snapshot.Topics.GetValueOrDefault(name)?.RecordsPerSecond;
         return new TopicPage(
             TopicRow.Create(topic, snapshot, rate, rows) with { Groups = readers.Length },
             description.Id.ToString(),

@@ -26,8 +26,13 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
 
     public IReadOnlyDictionary<int, ReplicaCounts> Replicas { get; init; } = new Dictionary<int, ReplicaCounts>();
 
-    /// <summary>Sorted by name.</summary>
-    public IReadOnlyList<TopicRow> TopicRows { get; private init; } = [];
+    /// <summary>The topics that are not internal.</summary>
+    public IReadOnlyList<WatchedTopic> OwnTopics { get; private init; } = [];
+
+    public int OwnPartitionCount { get; private init; }
+
+    /// <summary>Sorted by name. They are created when they are first needed.</summary>
+    public IReadOnlyList<TopicRow> TopicRows => RowSource?.All ?? [];
 
     /// <summary>Sorted by name.</summary>
     public IReadOnlyList<GroupRow> GroupRows { get; private init; } = [];
@@ -44,6 +49,8 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
     /// <summary>How fast the leaders' logs grow.</summary>
     public double? BytesInPerSecond { get; private init; }
 
+    private TopicRowSource? RowSource { get; init; }
+
     public static ClusterSnapshot CreateEmpty(long now) => new(
         new Freshness(now, 0, ["The cluster has not been read yet."]),
         new ClusterDescription("", null, []),
@@ -52,6 +59,9 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
     public Uuid? FindSchemaTopicId() =>
         Topics.GetValueOrDefault(Roles.SchemaTopics is [var own, ..] ? own : TopicRoles.UsualSchemaTopic)?.Description.Id;
 
+    /// <summary>Returns the rows of a few topics, in the same order. The other rows are not created for that.</summary>
+    public IEnumerable<TopicRow> CreateTopicRows(IReadOnlyCollection<WatchedTopic> topics) => RowSource?.Create(topics) ?? [];
+
     /// <summary>Adds the rows of the lists, and the rates since an earlier snapshot.</summary>
     public ClusterSnapshot Summarize(ClusterSnapshot before)
     {
@@ -59,33 +69,29 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
 
         // After a change, two snapshots can be so close together that a single batch would look like a flood. Then the old rates stay.
         double? seconds = before.IsRead && now - before.Freshness.Time >= 1000 ? (now - before.Freshness.Time) / 1000.0 : null;
-        var oldRates = seconds is null ? before.TopicRows.ToDictionary(static row => row.Name, static row => row.RecordsPerSecond) : [];
-        ILookup<string, GroupRow> readers = (
-            from one in Groups.Values
-            let positions = one.Positions.ToLookup(static position => position.Partition.Topic)
-            let uncommitted = one.Uncommitted.ToLookup(static partition => partition.Topic)
-            from topic in one.ListTopics()
-            select (Topic: topic, Row: (one with { Positions = [.. positions[topic]], Uncommitted = [.. uncommitted[topic]] }).ToRow(now)))
-            .ToLookup(static one => one.Topic, static one => one.Row);
-        WatchedTopic[] own = [.. Topics.Values.Where(topic => !Roles.IsInternal(topic.Description))];
+        List<WatchedTopic> own = new(Topics.Count);
+        (long addedRecords, long addedBytes) = (0, 0);
+        foreach ((string name, WatchedTopic topic) in Topics)
+        {
+            WatchedTopic? earlier = before.Topics.GetValueOrDefault(name);
+            long? records = topic.MeasureGrowth(earlier, static one => one.End);
+            topic.RecordsPerSecond = seconds is null ? earlier?.RecordsPerSecond : records / seconds;
+            if (Roles.IsInternal(topic.Description)) continue;
+            own.Add(topic);
+            addedRecords += records ?? 0;
+            addedBytes += topic.MeasureGrowth(earlier, static one => one.SizeBytes) ?? 0;
+        }
         return this with
         {
-            TopicRows = [.. Topics.Values.Select(ToRow).OrderBy(static row => row.Name, StringComparer.Ordinal)],
+            RowSource = new TopicRowSource(this),
+            OwnTopics = own,
+            OwnPartitionCount = own.Sum(static topic => topic.Contents.Length),
             GroupRows = [.. Groups.Values.Select(one => one.ToRow(now)).OrderBy(static row => row.Name, StringComparer.Ordinal)],
-            RecordsInPerSecond = own.Sum(topic => MeasureGrowth(topic, static one => one.End)) / seconds ?? before.RecordsInPerSecond,
-            BytesInPerSecond = own.Sum(topic => MeasureGrowth(topic, static one => one.SizeBytes)) / seconds ?? before.BytesInPerSecond,
+            RecordsInPerSecond = addedRecords / seconds ?? before.RecordsInPerSecond,
+            BytesInPerSecond = addedBytes / seconds ?? before.BytesInPerSecond,
             RecordsOutPerSecond = Groups.Sum(one => CountRead(before.Groups.GetValueOrDefault(one.Key), one.Value)) / seconds
                 ?? before.RecordsOutPerSecond,
         };
-
-        TopicRow ToRow(WatchedTopic topic) => TopicRow.Create(
-            topic,
-            this,
-            MeasureGrowth(topic, static one => one.End) / seconds ?? oldRates.GetValueOrDefault(topic.Description.Name),
-            [.. readers[topic.Description.Name]]);
-
-        long? MeasureGrowth(WatchedTopic topic, Func<PartitionContents, long?> part) =>
-            topic.MeasureGrowth(before.Topics.GetValueOrDefault(topic.Description.Name), part);
     }
 
     /// <summary>Anybody can commit any number, so the sum must not be able to overflow.</summary>

@@ -95,7 +95,7 @@ internal sealed class GroupReader(Reading reading, ClusterSnapshot before, EndOf
         TopicPartition partition = positions[index].Partition;
         long offset = FindOldest(positions[index], topics);
         const string What = "the age of all waiting records";
-        var results = await reading.TryAsync(What, limit => reading.Admin.DescribeBatchesAsync(
+        var results = await reading.TryAsync(What, limit => topics.Leaders.DescribeBatchesAsync(
             topics.FindLeader(partition)!.Value, [new(partition.Topic, partition.Partition, offset)], maxBytes: 1, limit));
         if (results is not [var result]) return false;
         if (result.Error is { } error) reading.Note(What, error);

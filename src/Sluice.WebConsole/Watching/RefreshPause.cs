@@ -1,6 +1,6 @@
 namespace Sluice.WebConsole.Watching;
 
-/// <summary>Decides how long the watch rests, so that it takes about a hundredth of a core.</summary>
+/// <summary>Decides how long the watch rests, so that it takes less than a hundredth of a core.</summary>
 internal static class RefreshPause
 {
     public const long ShortestMs = 2000;
@@ -8,7 +8,7 @@ internal static class RefreshPause
     /// <summary>A response that was too large to be read has cost its broker much.</summary>
     public const long WithoutMemoryMs = 30_000;
 
-    private const int RestPerWork = 100;
+    private const int RestPerWork = 150;
     private const int LongestMsPerItem = 3;
     private const int UnwatchedFactor = 4;
 

@@ -5,12 +5,17 @@ namespace Sluice.WebConsole.Watching;
 /// <summary>Reads the contents of partitions. All brokers are asked at once, and a dead one takes away only its own part.</summary>
 internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription> descriptions)
 {
+    private IAdminClient? _leaders;
+
+    /// <summary>Sends requests straight to the leaders in the descriptions.</summary>
+    public IAdminClient Leaders => _leaders ??= reading.Admin.WithKnownLeaders(Topics.Values.Select(static topic => topic.Description));
+
     public Dictionary<string, WatchedTopic> Topics { get; } = descriptions.ToDictionary(
         static topic => topic.Name, static topic => new WatchedTopic(topic, new PartitionContents[topic.Partitions.Count]));
 
     public async Task ReadOffsetsAsync()
     {
-        TopicPartition[] led = [.. ListPartitions().Where(partition => FindLeader(partition) is not null)];
+        List<TopicPartition> led = ListPartitions(static partition => partition.Leader is not null);
         await ListAsync(led, OffsetSpec.Latest, (one, end) => (At(one).End, At(one).Start) = (end, end == 0 ? 0 : null));
 
         // A partition that has never had a record needs no second question.
@@ -28,7 +33,7 @@ internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription>
         List<BrokerStorage> storage = [];
         await reading.TryEachAsync(
             "all sizes",
-            stop => reading.Admin.DescribeReplicaLogDirectoriesAsync(brokers.Order(), ListPartitions(), stop),
+            stop => reading.Admin.DescribeReplicaLogDirectoriesAsync(brokers.Order(), ListPartitions(static _ => true), stop),
             (broker, directories) => storage.Add(TakeSizes(broker, directories)));
         return [.. storage];
     }
@@ -39,14 +44,24 @@ internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription>
     public int? FindLeader(TopicPartition partition) =>
         Topics.GetValueOrDefault(partition.Topic)?.Description.Partitions.ElementAtOrDefault(partition.Partition)?.Leader;
 
-    private IEnumerable<TopicPartition> ListPartitions() =>
-        Topics.SelectMany(static topic => topic.Value.Description.Partitions, static (topic, one) => new TopicPartition(topic.Key, one.Id));
+    private List<TopicPartition> ListPartitions(Func<PartitionDescription, bool> isWanted)
+    {
+        List<TopicPartition> partitions = new(Topics.Count);
+        foreach ((TopicDescription topic, _) in Topics.Values)
+        {
+            for (int i = 0; i < topic.Partitions.Count; i++)
+            {
+                if (isWanted(topic.Partitions[i])) partitions.Add(new TopicPartition(topic.Name, topic.Partitions[i].Id));
+            }
+        }
+        return partitions;
+    }
 
     /// <summary>All brokers that fail share one note, because a lost zone can have dozens.</summary>
     private async Task ListAsync(IEnumerable<TopicPartition> partitions, OffsetSpec at, Action<TopicPartition, long> take)
     {
         Dictionary<int, Error> failures = [];
-        var listing = reading.Admin.ListOffsetsAsync(partitions, at, cancellationToken: reading.Cancellation);
+        var listing = Leaders.ListOffsetsAsync(partitions, at, cancellationToken: reading.Cancellation);
         foreach (AdminResult<TopicPartition, PartitionOffset> result in await reading.TryAsync("the offsets", listing) ?? [])
         {
             if (result.IsSuccess) take(result.Item, result.Value.Offset);

@@ -31,6 +31,11 @@ internal sealed record WatchedGroup(GroupListing Listing, int? Members, GroupPos
     public IEnumerable<string> ListTopics() =>
         Positions.Select(static position => position.Partition.Topic).Union(Uncommitted.Select(static partition => partition.Topic));
 
+    /// <summary>True if <see cref="ListTopics"/> has such a topic. This is much cheaper than that list.</summary>
+    public bool ReadsAny(Func<string, bool> isWanted) =>
+        Array.Exists(Positions, position => isWanted(position.Partition.Topic))
+        || Array.Exists(Uncommitted, partition => isWanted(partition.Topic));
+
     public WatchedGroup InTopic(string topic) => this with
     {
         Positions = Array.FindAll(Positions, one => one.Partition.Topic == topic),

@@ -3,6 +3,9 @@ namespace Sluice.WebConsole.Watching;
 /// <summary>A topic with the contents of its partitions, in the same order.</summary>
 internal sealed record WatchedTopic(TopicDescription Description, PartitionContents[] Contents)
 {
+    /// <summary>How fast the topic has grown since the previous snapshot. It is set before a snapshot is published.</summary>
+    public double? RecordsPerSecond { get; set; }
+
     public PartitionContents GetContents(int partition) => (uint)partition < Contents.Length ? Contents[partition] : default;
 
     /// <summary>Returns null if a part is missing.</summary>

@@ -68,4 +68,10 @@ public sealed class TailTests
     [InlineData(1, 16 << 20, 1, 2, 8000)]
     public void Tails_rest_longer_the_more_they_cost_together(int messages, int bytes, int partitions, int tails, int restMs) =>
         Assert.Equal(TimeSpan.FromMilliseconds(restMs), Tails.FindRest(messages, bytes, partitions, tails));
+
+    [Theory]
+    [InlineData(999, 500)]
+    [InlineData(1000, 1000)]
+    public void A_tail_that_skips_most_messages_takes_one_sample_a_second(long skipped, int restMs) =>
+        Assert.Equal(TimeSpan.FromMilliseconds(restMs), Tails.FindRest(messages: 100, bytes: 0, partitions: 1, tails: 1, skipped));
 }

@@ -47,7 +47,7 @@ public sealed class HistoryTests
 
     [Theory]
     [InlineData(3, 60, 2000)]
-    [InlineData(150, 12_000, 15_000)]
+    [InlineData(100, 12_000, 15_000)]
     [InlineData(9000, 60, 2000)]
     public void The_pause_grows_with_the_work_and_not_with_waiting(long durationMs, long items, long pauseMs) =>
         Assert.Equal(pauseMs, RefreshPause.ChooseMs(durationMs, items));

@@ -10,7 +10,7 @@ public sealed class LargeReadingTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Many_partitions_share_the_search_for_their_leaders_and_one_request_for_sizes()
+    public async Task Described_partitions_need_no_search_for_their_leaders_and_share_one_request_for_sizes()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders", 501).Topic("other"), Token);
         await using KafkaClient kafka = cluster.CreateClient();
@@ -23,9 +23,27 @@ public sealed class LargeReadingTests
         await topics.ReadOffsetsAsync();
         BrokerStorage[] storage = await topics.ReadSizesAsync([cluster.Brokers[0].Id], isDenied: false);
 
-        Assert.Equal([2, 2, 1], apis.Select((api, i) => cluster.Faults.Count(api) - before[i]));
+        Assert.Equal([1, 2, 1], apis.Select((api, i) => cluster.Faults.Count(api) - before[i]));
         Assert.Equal(0, topics.Topics["orders"].Sum(static partition => partition.End + partition.SizeBytes));
         Assert.Equal(0, Assert.Single(storage).UsedBytes);
+    }
+
+    [Fact]
+    public async Task A_leader_that_has_moved_since_the_description_is_searched_for()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders").Brokers = 2, Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        await kafka.ProduceAsync("orders", "value", Token);
+        TopicDescription described = await kafka.Admin.DescribeTopicAsync("orders", Token);
+        await cluster.Topic("orders").MoveLeaderAsync(
+            cluster.Brokers.Single(broker => broker.Id != described.Partitions[0].Leader), cancellationToken: Token);
+        var reading = new Reading(kafka.Admin, new StillClock(), Token);
+        var topics = new TopicReader(reading, [described]);
+
+        await topics.ReadOffsetsAsync();
+
+        Assert.Equal(1, topics.GetContents(new TopicPartition("orders", 0)).End);
+        Assert.Empty(reading.ListNotes());
     }
 
     [Fact]
