@@ -91,7 +91,9 @@ internal sealed record Area(string Name, string Project, string Files, params Te
             new TestGroup("Sluice.ApplicationTests", "Sluice.ApplicationTests.Hosts.QueueDefaultsTests"),
             new TestGroup("Sluice.ApplicationTests", "Sluice.ApplicationTests.Hosts.QueueStartTests")),
         new("schedules", "Sluice.Metadata", "Scheduling/", Pure("Sluice.Tests.Metadata.Scheduling")),
-        new("schedules", "Sluice.Coordination", "Scheduling/", Server("Scheduling")),
+        new(
+            "schedules", "Sluice.Coordination", "Scheduling/", Pure("Sluice.Tests.Coordination.ScheduleFormatTests"),
+            Pure("Sluice.Tests.Coordination.ScheduleModelTests"), Server("Scheduling")),
         new("schedules", "Sluice.Server", "Scheduling/|Produce/ScheduleAdmission", Server("Scheduling")),
         new("outbox", "Sluice.Outbox", OutboxFiles, Outbox("RuleTests")),
         new(
