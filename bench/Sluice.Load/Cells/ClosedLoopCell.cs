@@ -43,7 +43,7 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     public int? TokenGroups { get; init; }
 
     public override bool Includes(ServerKind kind) =>
-        HasSchema || TokenGroups is not null ? kind == ServerKind.Sluice : kind != ServerKind.Floor || !(IsFlushed || HasTls);
+        HasSchema || TokenGroups is not null ? kind == ServerKind.Sluice : kind != ServerKind.Floor || !IsFlushed;
 
     public override bool IsPaced => Rate > 0;
 

@@ -12,6 +12,7 @@ namespace Sluice.Load.Servers;
 internal sealed class Node : IDisposable
 {
     private const int ExitCodeOfSigterm = 143;
+    private const string FloorLoops = "2";
 
     private static readonly ConcurrentDictionary<Node, ChildProcess> Started = new();
 
@@ -80,7 +81,7 @@ internal sealed class Node : IDisposable
             _process.Variables["JAVA_TOOL_OPTIONS"] = $"-XX:ActiveProcessorCount={cores}";
         }
         _process.Launch(_source.Kind == ServerKind.Floor
-            ? [Path.Combine(_source.Place, "Sluice.Floor"), $"{Endpoint.Port}", DataDirectory!]
+            ? [Path.Combine(_source.Place, "Sluice.Floor"), $"{Endpoint.Port}", DataDirectory!, FloorLoops, $"{_securePort}"]
             : [Program, "kafka-server-start", PropertiesFile]);
     }
 
