@@ -14,4 +14,10 @@ public interface ISaslMechanism
     /// none, or if the mechanism has no passwords that could be guessed.
     /// </summary>
     string? ReadClaimedUser(ReadOnlySpan<byte> message) => null;
+
+    /// <summary>
+    /// Returns true if no step of a login that begins with this message computes more than a few hashes of a few KiB, whatever the client
+    /// sends later. Such steps may run on a loop.
+    /// </summary>
+    bool IsQuickLogin(ReadOnlySpan<byte> message) => false;
 }

@@ -7,8 +7,8 @@ public interface ISaslServer : IDisposable
     SaslIdentity? Identity { get; }
 
     /// <summary>
-    /// Checks a message of the client, and returns the response. A call may compute for milliseconds, so it must not run on a loop. It
-    /// never waits for the network.
+    /// Checks a message of the client, and returns the response. A call may compute for milliseconds, so it may run on a loop only if
+    /// <see cref="ISaslMechanism.IsQuickLogin"/> allows that. It never waits for the network.
     /// </summary>
     /// <exception cref="SaslException">The login has failed. No other exception is thrown, whatever the message contains.</exception>
     byte[] Evaluate(ReadOnlySpan<byte> message);

@@ -11,6 +11,7 @@ public sealed class PlainMechanism(JaasEntry entry) : ISaslMechanism
         "Authentication failed: Client requested an authorization id that is different from username";
 
     private const string UserPrefix = "user_";
+    private const int MaxQuickMessageBytes = 4096;
 
     private static readonly byte[] NoHash = new byte[SHA256.HashSizeInBytes];
 
@@ -29,6 +30,9 @@ public sealed class PlainMechanism(JaasEntry entry) : ISaslMechanism
     public string? ReadClaimedUser(ReadOnlySpan<byte> message) => message.Count((byte)0) == 2
         ? Encoding.UTF8.GetString(message[(message.IndexOf((byte)0) + 1)..message.LastIndexOf((byte)0)])
         : null;
+
+    /// <inheritdoc/>
+    public bool IsQuickLogin(ReadOnlySpan<byte> message) => message.Length <= MaxQuickMessageBytes;
 
     /// <summary>Returns why the message is refused, or null if it has the password of <paramref name="name"/>.</summary>
     internal SaslException? Check(ReadOnlySpan<byte> message, out string name)

@@ -23,4 +23,7 @@ public sealed class ScramMechanism(ScramAlgorithm algorithm, IScramUsers users, 
     /// <inheritdoc/>
     public string? ReadClaimedUser(ReadOnlySpan<byte> message) =>
         ScramText.Split(message) is [_, _, string user, ..] ? ScramText.UnescapeName(ScramText.ValueOf('n', user)) : null;
+
+    /// <summary>The keys of a user are stored, but those of a delegation token take thousands of hashes to derive.</summary>
+    public bool IsQuickLogin(ReadOnlySpan<byte> message) => !ScramText.NamesToken(ScramText.Split(message));
 }

@@ -35,7 +35,7 @@ internal sealed class ScramServer(ScramAlgorithm algorithm, IScramUsers users, I
             return Refuse("The first message of the client is malformed.");
         if (actsAs != "" && actsAs != $"a={user[2..]}") return new SaslException(PlainMechanism.OtherAuthorizationId);
 
-        bool isToken = extensions.Contains("tokenauth=true", StringComparer.OrdinalIgnoreCase);
+        bool isToken = ScramText.NamesToken(extensions);
 
         // If a name had the same salt as a token and as a user, that would show that the user is unknown.
         byte[] decoy = algorithm.Sign(decoySecret, Encoding.UTF8.GetBytes($"salt of {(isToken ? "token" : "user")} {name}"));

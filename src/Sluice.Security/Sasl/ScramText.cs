@@ -27,6 +27,9 @@ internal static class ScramText
     public static bool AreExtensions(string[] attributes) => Array.TrueForAll(attributes, attribute =>
         attribute.Split('=', 2) is [not ("" or "m") and string name, not ""] && name.All(char.IsAsciiLetter));
 
+    /// <summary>Returns true if the attributes say that the user's name is the id of a delegation token.</summary>
+    public static bool NamesToken(string[] attributes) => attributes.Contains("tokenauth=true", StringComparer.OrdinalIgnoreCase);
+
     public static bool IsNonce(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExceptInRange('!', '~');
 
     public static string EscapeName(string name) =>

@@ -191,13 +191,23 @@ internal sealed class ClientLogin : IDisposable
     private void Evaluate()
     {
         Watch(_sasl!.ClaimedScramName);
-        SaslDecision step = default;
-        Compute(lane =>
+        if (_sasl.IsQuick)
         {
-            // It is counted here, so that it also counts if the client has gone.
-            step = _sasl!.Evaluate(lane.Now, lane.NowMs);
-            if (step.Action == SaslAction.Refuse) _logins.Backoff.OnFailed(_connection.ClientAddress, _sasl.ClaimedUser, lane.Now);
-        }, () => CarryOut(step));
+            // Waking a login lane, and being woken by it, would take the loop longer than the step itself.
+            CarryOut(EvaluateOn(Lane));
+            return;
+        }
+
+        SaslDecision step = default;
+        Compute(lane => step = EvaluateOn(lane), () => CarryOut(step));
+    }
+
+    private SaslDecision EvaluateOn(Lane lane)
+    {
+        // A failure is counted here, so that it also counts if the client has gone.
+        SaslDecision step = _sasl!.Evaluate(lane.Now, lane.NowMs);
+        if (step.Action == SaslAction.Refuse) _logins.Backoff.OnFailed(_connection.ClientAddress, _sasl.ClaimedUser, lane.Now);
+        return step;
     }
 
     /// <summary>A client may use another credential when it logs in again, such as a new token.</summary>

@@ -50,6 +50,9 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
     /// <summary>The <see cref="ClaimedUser"/> if the mechanism is SCRAM. It may be the id of a delegation token.</summary>
     public string? ClaimedScramName => _chosen?.Mechanism is ScramMechanism ? ClaimedUser : null;
 
+    /// <summary>True if <see cref="Evaluate"/> takes only microseconds in the latest login.</summary>
+    public bool IsQuick { get; private set; }
+
     /// <summary>True if a login is complete and no other has begun.</summary>
     public bool IsOpen => _stage == Stage.Open;
 
@@ -81,7 +84,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
         }
     }
 
-    /// <summary>Lets the mechanism check the last frame. That may take milliseconds.</summary>
+    /// <summary>Lets the mechanism check the last frame. That may take milliseconds, unless <see cref="IsQuick"/>.</summary>
     public SaslDecision Evaluate(Instant now, long nowMs)
     {
         Check.That(_stage == Stage.Evaluation);
@@ -190,7 +193,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
 
     private SaslDecision Keep(byte[] token)
     {
-        if (_server is null) ClaimedUser = _chosen!.Mechanism.ReadClaimedUser(token);
+        if (_server is null) (ClaimedUser, IsQuick) = (_chosen!.Mechanism.ReadClaimedUser(token), _chosen.Mechanism.IsQuickLogin(token));
         (_token, _stage) = (token, Stage.Evaluation);
         return new SaslDecision(SaslAction.Evaluate);
     }
