@@ -53,6 +53,11 @@ internal sealed record Area(string Name, string Project, string Files, params Te
         new(
             "following", "Sluice.Server", "Replicas/Followers/FollowerWork",
             Server("Cluster.TruncationTests"), Server("Cluster.StaleFetchResponseTests"), Server("Cluster.ReturnTests")),
+        new(
+            "sending", "Sluice.Server", "Network/OutputQueue", Server("Network.OutputQueueTests"), Server("Network.TlsOutputTests")),
+        new(
+            "sending", "Sluice.Base", @"Transports/Tls/(RecordOutput|ByteQueue|TlsConnection\.cs)",
+            Server("Network.TlsOutputTests"), Server("Network.TlsInputTests"), Server("Authentication.TlsListenerTests")),
         new("relay", "Sluice.Replication", "Relay/", Pure("Sluice.Tests.Replication.Relay")),
         new("elections", "Sluice.Metadata", ElectionFiles, Pure("Sluice.Tests.Metadata")),
         new(

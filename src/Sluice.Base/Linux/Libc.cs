@@ -142,6 +142,9 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "sendfile", SetLastError = true)]
     internal static partial nint SendFile(int to, int from, long* offset, nuint count);
 
+    [LibraryImport(Library, EntryPoint = "poll")]
+    internal static partial int Poll(void* requests, nuint count, int timeoutMs);
+
     [LibraryImport(Library, EntryPoint = "shutdown", SetLastError = true)]
     internal static partial int Shutdown(int descriptor, int how);
 

@@ -146,6 +146,17 @@ internal static unsafe class SocketCalls
         }
     }
 
+    /// <summary>Returns true if the socket is neither writable nor broken. The kernel then reports to epoll when that changes.</summary>
+    internal static bool IsSendBufferFull(int descriptor)
+    {
+        const int PollOut = 4;
+
+        // A struct pollfd: the descriptor, and 16 bits each for the wanted and the reported events.
+        int* request = stackalloc int[] { descriptor, 0 };
+        *(short*)(request + 1) = PollOut;
+        return Libc.Poll(request, 1, timeoutMs: 0) == 0;
+    }
+
     /// <summary>Tells the peer that no more bytes will follow. An error means that the connection is already broken.</summary>
     internal static Errno ShutdownSend(int descriptor) => Libc.Shutdown(descriptor, 1) == 0 ? Errno.None : SysResult.LastError;
 

@@ -47,6 +47,12 @@ public interface IConnection : IDisposable
     /// </summary>
     IoResult SendFile(IFileSource file, long position, int length);
 
+    /// <summary>
+    /// Asks the system whether the connection should wait before it sends more. If so, the poller will report when it can go on, as after
+    /// <see cref="IoStatus.WouldBlock"/>. Returns false if the transport can't tell.
+    /// </summary>
+    internal bool IsSendBufferFull() => false;
+
     /// <summary>Returns the shortest round trip to the peer so far, or null if the transport can't tell.</summary>
     TimeSpan? FindRoundTrip() => null;
 

@@ -228,7 +228,7 @@ internal sealed class ClientConnection
             }
 
             if (MustWaitForMemory()) break;
-            IoResult result = _socket.Receive(_input.FreeSpace(NetworkLimits.TurnBytes));
+            IoResult result = _socket.Receive(_input.FreeSpaceFor(_socket, NetworkLimits.TurnBytes));
             if (result.Status == IoStatus.Done)
             {
                 received += _login?.Tls is null ? result.Bytes : Math.Max(result.Bytes, MinTlsReceiveBytes);

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using Sluice.Base;
 using Sluice.Base.Buffers;
+using Sluice.Base.Transports;
+using Sluice.Base.Transports.Tls;
 
 namespace Sluice.Server.Network;
 
@@ -16,6 +18,9 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
     internal const int MinFrameBytes = 8;
 
     private const int SizeBytes = 4;
+
+    /// <summary>The content of one TLS record.</summary>
+    private const int FirstTlsBytes = 16 * 1024;
 
     private NativeBuffer? _slab;
     private int _start;
@@ -140,6 +145,13 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
         else if (_end == _slab.Length) MakeRoom();
         return _slab.Span[_end..];
     }
+
+    /// <summary>
+    /// Like <see cref="FreeSpace"/>, but takes only the beginning of a new frame from TLS. If the frame turns out to be large, that much
+    /// is copied to its own buffer. The rest costs no further system call, because it waits in the buffer of TLS.
+    /// </summary>
+    internal Span<byte> FreeSpaceFor(IConnection source, int maxBytes) =>
+        source is TlsConnection && _large is null && _slab is null ? FreeSpace(maxBytes)[..FirstTlsBytes] : FreeSpace(maxBytes);
 
     /// <summary>Adds bytes that were received into <see cref="FreeSpace"/>.</summary>
     internal void OnReceived(int bytes)

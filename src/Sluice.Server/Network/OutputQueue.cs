@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using Sluice.Base.Buffers;
 using Sluice.Base.Transports;
+using Sluice.Base.Transports.Tls;
 
 namespace Sluice.Server.Network;
 
@@ -85,16 +86,15 @@ internal sealed class OutputQueue(BufferPool pool)
         {
             ref Part part = ref Parts[_first];
             if (part.Buffer is null && part.Start >= part.Cached && !CheckCached(ref part)) return IoStatus.Done;
-            int pages = PagesAhead(connection, part);
-            IoResult result;
-            if (pages > 0) result = connection.SendFile(part.Region.File, part.Position, (int)Math.Min(pages, WholePages(left)));
-            else if (IsSentWithoutCopy(part)) result = connection.Send(part.Buffer!.Span[part.Start..part.End], more: _count > 1);
-            else if (part.Region.File is SharedBytes shared && part.Ready >= WholeCopyBytes)
-                result = connection.Send(shared.Content.Span.Slice((int)part.Position, (int)Math.Min(part.Ready, left)), more: false);
-            else result = SendGathered(connection);
+            int pages = (int)Math.Min(PagesAhead(connection, part), WholePages(left));
+            IoResult result = pages > 0 ? connection.SendFile(part.Region.File, part.Position, pages) : SendBytes(connection, part, left);
             if (result.Status != IoStatus.Done) return result.Status;
             left -= result.Bytes;
             Advance(result.Bytes);
+
+            // A short sendfile nearly always means a full socket, and the next bytes would be read in vain. But a signal or the end of the
+            // file can also cut the call short, and no event would follow then.
+            if (result.Bytes < pages && connection.IsSendBufferFull()) return IoStatus.WouldBlock;
         }
 
         return IoStatus.Done;
@@ -119,6 +119,17 @@ internal sealed class OutputQueue(BufferPool pool)
 
         Cold = new FileRegion(part.Region.File, part.Position, bytes);
         return false;
+    }
+
+    /// <summary>Sends the next bytes from memory. Bytes that TLS has encrypted for a full socket are not read again.</summary>
+    private IoResult SendBytes(IConnection connection, in Part part, long maxBytes)
+    {
+        if (connection is TlsConnection { EncryptedBytes: > 0 and int encrypted } tls)
+            return tls.SendEncrypted(encrypted, more: encrypted < PendingBytes);
+        if (IsSentWithoutCopy(part)) return connection.Send(part.Buffer!.Span[part.Start..part.End], more: _count > 1);
+        if (part.Region.File is SharedBytes shared && part.Ready >= WholeCopyBytes)
+            return connection.Send(shared.Content.Span.Slice((int)part.Position, (int)Math.Min(part.Ready, maxBytes)), more: false);
+        return SendGathered(connection);
     }
 
     /// <summary>True for bytes that are many, or the last. Copying them together with others would bring nothing.</summary>
@@ -156,7 +167,7 @@ internal sealed class OutputQueue(BufferPool pool)
             }
 
             IoResult sent = connection.Send(scratch.Span[..filled], more: filled < PendingBytes);
-            AdjustGathering(sent, filled);
+            if (connection is not TlsConnection) AdjustGathering(sent, filled);
             return sent;
         }
         finally
@@ -167,6 +178,7 @@ internal sealed class OutputQueue(BufferPool pool)
 
     /// <summary>
     /// Bytes that the peer didn't take must be copied again later. So at most twice as much is copied as it took the last time.
+    /// TLS needs no such limit, because it keeps all that it is offered.
     /// </summary>
     private void AdjustGathering(IoResult sent, int offered)
     {

@@ -188,7 +188,7 @@ internal sealed class PeerConnection(
     {
         while (ReferenceEquals(_socket, socket) && _login is not { IsHandshaking: true })
         {
-            IoResult result = socket.Receive(_input.FreeSpace(settings.MaxResponseBytes));
+            IoResult result = socket.Receive(_input.FreeSpaceFor(socket, settings.MaxResponseBytes));
             if (result.Status == IoStatus.WouldBlock)
             {
                 _input.ReleaseIfEmpty();

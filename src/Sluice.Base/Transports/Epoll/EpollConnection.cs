@@ -96,6 +96,8 @@ internal sealed class EpollConnection : IConnection
         return sent.Value == 0 ? new IoResult(IoStatus.FileTooShort, 0) : IoResult.Moved((int)sent.Value);
     }
 
+    bool IConnection.IsSendBufferFull() => _descriptor >= 0 && SocketCalls.IsSendBufferFull(_descriptor);
+
     public TimeSpan? FindRoundTrip() => _descriptor >= 0 ? SocketCalls.MinRoundTrip(_descriptor) : null;
 
     public void GrowSendBuffer()

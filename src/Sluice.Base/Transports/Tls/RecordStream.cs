@@ -3,10 +3,10 @@ using System.Threading.Tasks.Sources;
 namespace Sluice.Base.Transports.Tls;
 
 /// <summary>
-/// What an SslStream takes for the network. Writes go to a queue. A read waits until <see cref="Offer"/> is called, and the reader then
+/// What an SslStream takes for the network. Writes never wait. A read waits until <see cref="Offer"/> is called, and the reader then
 /// continues inside that call, so no other thread is involved.
 /// </summary>
-internal sealed class RecordStream(ByteQueue output) : Stream, IValueTaskSource<int>
+internal sealed class RecordStream(RecordOutput output) : Stream, IValueTaskSource<int>
 {
     private ManualResetValueTaskSourceCore<int> _read;
     private Memory<byte>? _waiting;
@@ -64,14 +64,14 @@ internal sealed class RecordStream(ByteQueue output) : Stream, IValueTaskSource<
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        output.Add(buffer.Span);
+        output.Write(buffer.Span);
         return default;
     }
 
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    public override void Write(byte[] buffer, int offset, int count) => output.Add(buffer.AsSpan(offset, count));
+    public override void Write(byte[] buffer, int offset, int count) => output.Write(buffer.AsSpan(offset, count));
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

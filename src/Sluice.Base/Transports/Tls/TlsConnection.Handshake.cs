@@ -96,7 +96,7 @@ public sealed partial class TlsConnection
         if (_isClient && _engine is null) return HandshakeStatus.MustCompute;
         while (true)
         {
-            IoStatus status = SendOutput(more: false);
+            IoStatus status = _output.SendQueued(more: false);
             if (Failure is not null) return HandshakeStatus.Failed;
             if (status == IoStatus.Done)
             {
@@ -120,6 +120,6 @@ public sealed partial class TlsConnection
         const byte fatal = 2;
         Failure = reason;
         _output.Clear();
-        _output.Add([AlertRecord, 3, 3, 0, 2, fatal, alert]);
+        _output.Write([AlertRecord, 3, 3, 0, 2, fatal, alert]);
     }
 }

@@ -25,6 +25,9 @@ public sealed partial class TlsConnection : IConnection
     private const int MaxReceiveBytes = 128 * 1024;
     private const int MaxSendBytes = 7 * MaxPlainBytes;
 
+    /// <summary>What SslStream encrypts at most, with OpenSSL, before it writes the records.</summary>
+    private const int MaxWriteBytes = 2 * MaxPlainBytes;
+
     /// <summary>
     /// Records without data, such as key updates, take time that no limit of the owner notices. A peer may send 32 of them, and one more
     /// for each 16 KiB of data.
@@ -34,7 +37,7 @@ public sealed partial class TlsConnection : IConnection
     private readonly IConnection _socket;
     private readonly BufferPool _pool;
     private readonly ByteQueue _input = new();
-    private readonly ByteQueue _output = new();
+    private readonly RecordOutput _output;
     private TlsEngine? _engine;
     private Use _use;
     private int _receiveBytes = MinReceiveBytes;
@@ -44,7 +47,7 @@ public sealed partial class TlsConnection : IConnection
     private bool _hasEnded;
 
     private TlsConnection(IConnection socket, BufferPool pool, bool isClient, Func<SslStream, Action<string>, Task> authenticate) =>
-        (_socket, _pool, _isClient, _authenticate) = (socket, pool, isClient, authenticate);
+        (_socket, _output, _pool, _isClient, _authenticate) = (socket, new RecordOutput(socket), pool, isClient, authenticate);
 
     /// <inheritdoc/>
     public EndPoint Remote => _socket.Remote;
@@ -66,6 +69,12 @@ public sealed partial class TlsConnection : IConnection
 
     /// <summary>True if bytes have arrived that <see cref="Receive"/> has not returned, such as the beginning of a record.</summary>
     public bool HasInput => _input.Count > 0;
+
+    /// <summary>
+    /// How many of the bytes that <see cref="Send"/> has refused are encrypted already. An owner that would have to read them again can
+    /// call <see cref="SendEncrypted"/> instead of offering them.
+    /// </summary>
+    internal int EncryptedBytes => _sentAhead;
 
     private bool IsUsable => _use == Use.Owned && Failure is null && IsEstablished;
 
@@ -100,13 +109,20 @@ public sealed partial class TlsConnection : IConnection
     /// <inheritdoc/>
     public IoResult Send(ReadOnlySpan<byte> bytes, bool more)
     {
-        if (!IsUsable || (_sentAhead == 0 && !TryEncrypt(bytes[..Math.Min(bytes.Length, MaxSendBytes)]))) return IoResult.Closed;
-        IoStatus status = SendOutput(more && _sentAhead <= bytes.Length);
+        if (IsUsable && _sentAhead == 0) Encrypt(bytes[..Math.Min(bytes.Length, MaxSendBytes)], more);
+        return SendEncrypted(Math.Min(_sentAhead, bytes.Length), more && _sentAhead <= bytes.Length);
+    }
+
+    /// <summary>Like <see cref="Send"/> for so many of the <see cref="EncryptedBytes"/>. It reports all of them as sent, or none.</summary>
+    internal IoResult SendEncrypted(int bytes, bool more)
+    {
+        Check.That(bytes <= _sentAhead);
+        if (!IsUsable) return IoResult.Closed;
+        IoStatus status = _output.SendQueued(more);
         CountMemory();
         if (status != IoStatus.Done) return new IoResult(status, 0);
-        int sent = Math.Min(_sentAhead, bytes.Length);
-        _sentAhead -= sent;
-        return Moved(sent);
+        _sentAhead -= bytes;
+        return Moved(bytes);
     }
 
     /// <inheritdoc/>
@@ -165,20 +181,24 @@ public sealed partial class TlsConnection : IConnection
         }
     }
 
-    private bool TryEncrypt(ReadOnlySpan<byte> bytes)
+    private void Encrypt(ReadOnlySpan<byte> bytes, bool more)
     {
         try
         {
-            _output.Reserve(bytes.Length + (bytes.Length / 64) + 128);
-            _engine!.Write(bytes);
-            _sentAhead = bytes.Length;
-            return true;
+            while (_sentAhead < bytes.Length)
+            {
+                ReadOnlySpan<byte> piece = bytes.Slice(_sentAhead, Math.Min(MaxWriteBytes, bytes.Length - _sentAhead));
+                _sentAhead += piece.Length;
+                _output.Mode = more || _sentAhead < bytes.Length ? RecordOutput.WriteMode.SendWithMore : RecordOutput.WriteMode.Send;
+                _engine!.Write(piece);
+            }
         }
         catch (Exception failure)
         {
             Fail(failure);
-            return false;
         }
+
+        _output.Mode = RecordOutput.WriteMode.Queue;
     }
 
     private void SendEnd()
@@ -188,7 +208,7 @@ public sealed partial class TlsConnection : IConnection
         try
         {
             _engine!.WriteEnd();
-            SendOutput(more: false);
+            _output.SendQueued(more: false);
         }
         catch (Exception failure)
         {
@@ -221,17 +241,6 @@ public sealed partial class TlsConnection : IConnection
         if (result.Bytes == space.Length) _receiveBytes = Math.Min(MaxReceiveBytes, _receiveBytes * 2);
         _hasPeerEnded = result.Status == IoStatus.Closed;
         return result.Status;
-    }
-
-    private IoStatus SendOutput(bool more)
-    {
-        while (_output.Count > 0)
-        {
-            IoResult result = _socket.Send(_output.Bytes.Span, more);
-            if (result.Status != IoStatus.Done) return result.Status;
-            _output.Remove(result.Bytes);
-        }
-        return IoStatus.Done;
     }
 
     private IoResult Moved(int bytes)

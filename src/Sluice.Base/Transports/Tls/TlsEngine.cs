@@ -6,7 +6,7 @@ namespace Sluice.Base.Transports.Tls;
 
 /// <summary>
 /// Makes an <see cref="SslStream"/> work without a network and without waiting. It gets one whole record at a time, and writes its own
-/// records to a queue. Every method throws if TLS has failed. One thread at a time may use it.
+/// records to a <see cref="RecordOutput"/>. Every method throws if TLS has failed. One thread at a time may use it.
 /// </summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "The result of each ValueTask is taken once, after it has completed.")]
 internal sealed class TlsEngine : IDisposable
@@ -20,7 +20,7 @@ internal sealed class TlsEngine : IDisposable
     private ValueTask<int> _probe;
     private bool _isProbing;
 
-    public TlsEngine(ByteQueue output)
+    public TlsEngine(RecordOutput output)
     {
         _records = new RecordStream(output);
         _ssl = new SslStream(_records);
@@ -49,11 +49,19 @@ internal sealed class TlsEngine : IDisposable
     }
 
     /// <summary>Returns decrypted bytes, or 0 if the peer will send no more.</summary>
-    public int Read(Span<byte> into)
+    public unsafe int Read(Span<byte> into)
     {
         _isProbing = false;
         _probe.GetAwaiter().GetResult();
-        int count = _ssl.Read(into);
+        int count;
+        fixed (byte* start = into)
+        {
+            // This runs the same code as the probe. The synchronous method has its own copy, which would have to be cached too.
+            ValueTask<int> read = _ssl.ReadAsync(_plain.Lend(start, into.Length));
+            _plain.TakeBack();
+            count = read.IsCompleted ? read.GetAwaiter().GetResult() : throw new IOException("Decrypted bytes were expected.");
+        }
+
         if (count == into.Length) Probe();
         return count;
     }

@@ -22,6 +22,9 @@ internal sealed class ChoppyConnection(bool canSendFile, int seed) : IConnection
     /// <summary>The most bytes that one send accepts.</summary>
     public int MostTaken { get; set; } = int.MaxValue;
 
+    /// <summary>What the connection answers if it is asked whether its send buffer is full.</summary>
+    public bool IsFull { get; set; }
+
     public bool CanSendFile => canSendFile;
 
     public bool IsRefused => false;
@@ -61,6 +64,8 @@ internal sealed class ChoppyConnection(bool canSendFile, int seed) : IConnection
         _taken.Write(bytes.AsSpan(0, read));
         return new IoResult(IoStatus.Done, read);
     }
+
+    bool IConnection.IsSendBufferFull() => IsFull;
 
     public void Dispose()
     {

@@ -7,9 +7,7 @@ namespace Sluice.Tests.Server.Network;
 
 public sealed class OutputQueueTests
 {
-    private const int FileBytes = 1 << 20;
-
-    private static readonly byte[] Content = MakeContent();
+    private static readonly byte[] Content = ContentFile.Content;
 
     [Theory]
     [InlineData(true)]
@@ -23,7 +21,7 @@ public sealed class OutputQueueTests
             var file = new ContentFile(descriptor: 7);
             var queue = new OutputQueue(pool);
             using var expected = new MemoryStream();
-            for (int i = random.Next(1, 12); i > 0; i--) AppendOne(queue, random, file, expected);
+            for (int i = random.Next(1, 12); i > 0; i--) file.AppendRandomPart(queue, random, expected);
             using var connection = new ChoppyConnection(canSendFile, seed);
 
             while (!queue.IsEmpty) Assert.NotEqual(IoStatus.FileTooShort, queue.Send(connection, 1 << 20));
@@ -121,12 +119,39 @@ public sealed class OutputQueueTests
     }
 
     [Fact]
+    public void After_a_short_sendfile_nothing_is_read_or_sent_until_the_full_socket_has_room()
+    {
+        using var connection = new ChoppyConnection(canSendFile: true, 1) { IsGreedy = true, MostTaken = 70_000, IsFull = true };
+        var file = new ContentFile(7);
+        var queue = new OutputQueue(new BufferPool());
+        queue.Append(file.Region(4096, 100_000));
+
+        Assert.Equal(IoStatus.WouldBlock, queue.Send(connection, 1 << 20));
+        Assert.Equal((1, 70_000, 30_000), (connection.Calls, file.BytesRead, queue.PendingBytes));
+
+        Assert.Equal(IoStatus.Done, queue.Send(connection, 1 << 20));
+        Assert.Equal(Content[4096..104_096], connection.Taken);
+    }
+
+    [Fact]
+    public void A_sendfile_that_was_cut_short_although_the_socket_has_room_is_continued_because_no_event_will_come()
+    {
+        using var connection = new ChoppyConnection(canSendFile: true, 1) { IsGreedy = true, MostTaken = 70_000 };
+        var queue = new OutputQueue(new BufferPool());
+        queue.Append(new ContentFile(7).Region(4096, 300_000));
+
+        Assert.Equal(IoStatus.Done, queue.Send(connection, 1 << 20));
+
+        Assert.Equal(Content[4096..304_096], connection.Taken);
+    }
+
+    [Fact]
     public void A_part_beyond_the_end_of_the_file_is_reported()
     {
         using var connection = new ChoppyConnection(canSendFile: true, 1) { IsGreedy = true };
         var queue = new OutputQueue(new BufferPool());
         queue.Append(new byte[80]);
-        queue.Append(new ContentFile(7).Region(FileBytes - 100, 200));
+        queue.Append(new ContentFile(7).Region(Content.Length - 100, 200));
 
         Assert.Equal(IoStatus.FileTooShort, queue.Send(connection, 1 << 20));
         queue.Clear();
@@ -145,65 +170,5 @@ public sealed class OutputQueueTests
         Assert.Equal(1000, file.Held);
         queue.Clear();
         Assert.Equal(0, file.Held);
-    }
-
-    private static void AppendOne(OutputQueue queue, Random random, ContentFile file, MemoryStream expected)
-    {
-        if (random.Next(2) == 0)
-        {
-            byte[] bytes = new byte[random.Next(1, random.Next(2) == 0 ? 200 : 150_000)];
-            random.NextBytes(bytes);
-            queue.Append(bytes);
-            expected.Write(bytes);
-            return;
-        }
-
-        int length = random.Next(1, random.Next(2) == 0 ? 10_000 : 300_000);
-        int position = random.Next(FileBytes - length);
-        if (random.Next(3) == 0) position &= ~4095;
-        queue.Append(file.Region(position, length, random.Next(2) == 0 ? length : random.Next(length)));
-        expected.Write(Content, position, length);
-    }
-
-    private static byte[] MakeContent()
-    {
-        byte[] content = new byte[FileBytes];
-        new Random(1).NextBytes(content);
-        return content;
-    }
-
-    private sealed class ContentFile(int descriptor) : IFileLease
-    {
-        public int Held { get; private set; }
-
-        public long BytesRead { get; private set; }
-
-        public int Descriptor => descriptor;
-
-        public FileRegion Region(long position, int length) => Region(position, length, cachedBytes: length);
-
-        public FileRegion Region(long position, int length, int cachedBytes)
-        {
-            Held++;
-            return new FileRegion(this, position, length, cachedBytes);
-        }
-
-        public bool IsCached(long position, long length) => true;
-
-        public IFileLease Share()
-        {
-            Held++;
-            return this;
-        }
-
-        public int ReadAt(long position, Span<byte> into)
-        {
-            int length = (int)Math.Min(into.Length, FileBytes - position);
-            Content.AsSpan((int)position, length).CopyTo(into);
-            BytesRead += length;
-            return length;
-        }
-
-        public void Dispose() => Held--;
     }
 }
