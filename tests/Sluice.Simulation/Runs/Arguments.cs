@@ -4,6 +4,7 @@ using Sluice.Simulation.Damage;
 using Sluice.Simulation.Quorums;
 using Sluice.Simulation.Restores;
 using Sluice.Simulation.Scale;
+using Sluice.Simulation.Schedules;
 using Sluice.Simulation.Shares;
 using Sluice.Simulation.SickNodes;
 using Sluice.Simulation.Transactions;
@@ -31,6 +32,7 @@ internal sealed record Arguments
         --damage          simulate a cluster with few clients, whose files are damaged often
         --transactions    simulate only transactions, on one node or on several
         --shares          simulate only share groups, on one node or on several
+        --scheduler       simulate only a schedule topic and its target, on one node or on several
         --tiering         simulate a cluster whose topics use tiered storage
         --relay           simulate a cluster whose topics replicate through the object store
         --balancing       simulate a cluster whose controller moves replicas by itself
@@ -85,10 +87,16 @@ internal sealed record Arguments
         "--relay" => ClusterSimulation.Run(seed, isTraced, isWindows, isTiered: seed % 4 == 0, isRelayed: true),
         "--balancing" => ClusterSimulation.Run(seed, isTraced, isWindows, isBalanced: true),
         "--shares" => ShareSimulation.Run(seed, isTraced, isWindows),
+        "--scheduler" => ScheduleSimulation.Run(seed, isTraced, isWindows),
         "--sick" => SickSimulation.Run(seed, isTraced),
         "--scale" => ScaleSimulation.Run(seed, isTraced),
         _ => Simulation.Run(seed, HardFaults, isTraced, isWindows),
     };
+
+    /// <summary>What must happen in a set of seeds. Otherwise the seeds pass without having tested what they are for.</summary>
+    public Counter[] RequiredCounters => Kind == "--scheduler"
+        ? [Counter.DeliveriesToOtherBrokers, Counter.ScheduleCopies, Counter.ScheduleTrims, Counter.RunsThatRelyOnCopies]
+        : [];
 
     public HardFaults HardFaults { get; init; } = HardFaults.Usual;
 
@@ -158,7 +166,7 @@ internal sealed record Arguments
         "--quiet" => this with { IsQuiet = true },
         "--worker" => this with { IsWorker = true },
         "--windows" => this with { ForcesWindows = true },
-        "--voters" or "--restores" or "--relay" or "--scale" => this with { Kind = word },
+        "--voters" or "--restores" or "--relay" or "--scale" or "--scheduler" => this with { Kind = word },
         "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" or "--balancing" or "--sick" =>
             this with { Kind = word },
         _ => null,

@@ -32,6 +32,12 @@ internal sealed class Campaign(Arguments arguments, TextWriter output)
 
     public void Report()
     {
+        Counter[] missing = [.. arguments.RequiredCounters.Where(counter => _tally.Counts[(int)counter] == 0)];
+        if (missing.Length > 0 && Failures == 0)
+        {
+            Failures++;
+            output.WriteLine($"FAILED {Name}: these seeds test too little, because they have no {string.Join(" and no ", missing)}");
+        }
         output.WriteLine($"{Summary}\n{_tally}");
         _operations.Sort();
         if (_operations.Count == 0 || _operations[^1] == 0) return; // not every simulation counts them

@@ -44,6 +44,16 @@ internal enum Counter
     LeadersReplacedUnawares,
     IdleTimes,
     DeadLetters,
+    DeliveredRecords,
+    DeliveriesToOtherBrokers,
+    DeliveriesByClocksAhead,
+    RepeatsExcusedByClocks,
+    CancelledRecords,
+    ReplacedRecords,
+    SchedulePauses,
+    ScheduleCopies,
+    ScheduleTrims,
+    RunsThatRelyOnCopies,
 
     // Faults of a coordinator that has just written a state, in the order of TransactionStatus.
     FaultsAtEmpty,
