@@ -11,7 +11,7 @@ internal sealed record Area(string Name, string Project, string Files, params Te
 {
     private const string RecoveryFiles = "Recovery/|Epochs/"
         + "|Logs/(LogLoader|LogRecovery|SegmentRecovery|LogReplay|LogLeftovers|LostFiles)"
-        + @"|Segments/(SoundBatchSearch|BatchSearch|DamagedLength|\w*Header)";
+        + @"|Segments/(SoundBatchSearch|BatchSearch|NewestBatches|DamagedLength|\w*Header)";
 
     private const string ElectionFiles = "Controller/(PartitionChange|IsrChanges|IsrBarriers|LeaderAndIsrChanges|Departure"
         + "|PreferredAndUncleanElections|BestLogElections|LogComparison|LogEnd|BrokerReports)";

@@ -146,6 +146,7 @@ internal sealed class LogReader(LogState state)
             SoundRun all = All(index);
             if (segment.Sound.Find(offset, all.To, all.EndOffset) is not { } run || EndsSoon(segment, run, all, limits))
                 return Check(index, offset, limits, out read);
+            if (index == state.Segments.Count - 1) segment.RememberNewest(state.LogEndOffset);
             _guard.Begin(segment, lease, nowMs, loaded);
             bool isHere = TryLocate(segment, _guard, run, limits, out long position, out int length, out BatchEntry first);
             long firstOffset = isHere ? first.BaseOffset : long.MaxValue;
@@ -234,7 +235,7 @@ internal sealed class LogReader(LogState state)
     private bool TryLocate(
         LogSegment segment, IFileSource file, SoundRun run, in ReadLimits limits, out long position, out int length, out BatchEntry first)
     {
-        bool isFound = segment.TryFind(file, limits.Offset, out first, out int damagedAt, run);
+        bool isFound = TryFindFirst(segment, file, run, limits.Offset, out first, out int damagedAt);
         (position, length) = (damagedAt, 0);
         if (!isFound) return false;
         int end = EndPosition(segment, file, run, limits.UpperOffset, out damagedAt);
@@ -252,6 +253,18 @@ internal sealed class LogReader(LogState state)
         return true;
     }
 
+    private static bool TryFindFirst(
+        LogSegment segment, IFileSource file, SoundRun run, long offset, out BatchEntry first, out int damagedAt)
+    {
+        if (NewestOf(segment)?.Find(file, offset, run) is not { } batch)
+            return segment.TryFind(file, offset, out first, out damagedAt, run);
+        (first, damagedAt) = (batch, -1);
+        return true;
+    }
+
+    /// <summary>In a segment with damage, only the file can tell where the batches are.</summary>
+    private static NewestBatches? NewestOf(LogSegment segment) => segment.Health == SegmentHealth.Sound ? segment.Newest : null;
+
     /// <summary>
     /// Returns the position at which the result must end: that of the batch with the upper offset, of damaged bytes before it, or the end
     /// of the run.
@@ -260,6 +273,7 @@ internal sealed class LogReader(LogState state)
     {
         damagedAt = -1;
         if (upper >= run.EndOffset) return run.To;
+        if (NewestOf(segment)?.FindPosition(upper) is { } position) return Math.Min(position, run.To);
         bool isRemembered = ReferenceEquals(_boundSegment, segment) && _boundOffset == upper && _boundVersion == state.Version;
         if (isRemembered) return Math.Min(_boundPosition, run.To);
         bool isFound = segment.TryFind(file, upper, out BatchEntry batch, out damagedAt, run);

@@ -35,6 +35,7 @@ internal sealed partial class LogSegment
         _bytesSinceEntry += size;
         OffsetSum += (uint)lastOffset;
         SizeBytes += size;
+        Newest?.Add(lastOffset, SizeBytes);
     }
 
     /// <summary>
@@ -42,7 +43,7 @@ internal sealed partial class LogSegment
     /// </summary>
     public void PassOver(int bytes, long? nextOffset)
     {
-        (SizeBytes, OffsetSum) = (SizeBytes + bytes, null);
+        (SizeBytes, OffsetSum, Newest) = (SizeBytes + bytes, null, null);
         if (nextOffset is not { } offset) return;
         Offsets.Append(offset, SizeBytes);
         _bytesSinceEntry = 0;
@@ -76,6 +77,7 @@ internal sealed partial class LogSegment
     /// <summary>Allows the indexes to be dropped from memory, because the segment is not the last one any more.</summary>
     public void Deactivate()
     {
+        Newest = null;
         Offsets.Entries.Unpin();
         Times.Entries.Unpin();
         Aborted.Entries.Unpin();
@@ -119,7 +121,7 @@ internal sealed partial class LogSegment
         Activate();
         if (Aborted.Entries.Exists) Aborted.Entries.Save();
 
-        (SizeBytes, OffsetSum) = (0, 0);
+        (SizeBytes, OffsetSum, Newest) = (0, 0, null);
         _bytesSinceEntry = 0;
         _firstTimestampMs = -1;
         _maxTimestampMs = -1;

@@ -49,7 +49,7 @@ internal sealed partial class LogSegment
         Activate();
         if (Aborted.Entries.Exists) Aborted.Entries.Save();
 
-        (SizeBytes, OffsetSum) = (sizeBytes, point.OffsetSum);
+        (SizeBytes, OffsetSum, Newest) = (sizeBytes, point.OffsetSum, null);
         (_maxTimestampMs, _offsetOfMaxTimestamp, _timestampsLoaded) = (point.MaxTimestampMs, point.OffsetOfMaxTimestamp, true);
 
         // This process has not checked the batches before the point, so readers must.

@@ -51,6 +51,7 @@ internal sealed partial class LogSegment
         Aborted.TruncateTo(cut.EndOffset);
         if (cut.SizeBytes != SizeBytes) OffsetSum = cut.SizeBytes == 0 ? 0 : null;
         SizeBytes = cut.SizeBytes;
+        Newest = null;
         Sound.OnCut(SizeBytes, cut.EndOffset);
         _bytesSinceEntry = 0;
         if (SizeBytes == 0) _firstTimestampMs = -1;

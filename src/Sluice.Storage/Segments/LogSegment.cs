@@ -90,6 +90,9 @@ internal sealed partial class LogSegment
 
     public SoundRuns Sound { get; }
 
+    /// <summary>The positions of the last batches, or null unless the segment is active and has had a reader since its last cut.</summary>
+    public NewestBatches? Newest { get; private set; }
+
     public ISegmentDamage Damage { get; } = LogDamage.CreateForSegment();
 
     public SegmentHealth Health => Damage.Health;
@@ -155,6 +158,9 @@ internal sealed partial class LogSegment
     {
         if (_spare.IsBehind(SizeBytes)) CutBack();
     }
+
+    /// <summary>Begins to remember the batches that are appended to this active segment, which ends at an offset now.</summary>
+    public void RememberNewest(long endOffset) => Newest ??= new NewestBatches(BaseOffset, endOffset, SizeBytes);
 
     /// <summary>
     /// Finds the first batch whose last offset is not below <paramref name="offset"/>. Returns false if the segment ends before, or if
