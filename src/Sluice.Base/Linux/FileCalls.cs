@@ -76,6 +76,23 @@ public static unsafe class FileCalls
         }
     }
 
+    /// <summary>
+    /// Brings a range of a file into the page cache without copying it, by sending it to <c>/dev/null</c>. Stops at the end of the file.
+    /// Unlike the calls that only give advice, it waits for the disk and reports errors.
+    /// </summary>
+    public static Errno LoadIntoCache(int descriptor, long position, long length)
+    {
+        if (NullDevice.Descriptor < 0) return Errno.EOPNOTSUPP;
+        for (long end = position + length; position < end;)
+        {
+            SysResult sent = SocketCalls.SendFile(NullDevice.Descriptor, descriptor, position, (int)Math.Min(end - position, int.MaxValue));
+            if (!sent.Ok || sent.Value == 0) return sent.Error;
+            position += sent.Value;
+        }
+
+        return Errno.None;
+    }
+
     /// <summary>Writes all bytes. Returns how many were written, also if there is an error.</summary>
     public static SysResult WriteAt(int descriptor, ReadOnlySpan<byte> bytes, long position)
     {

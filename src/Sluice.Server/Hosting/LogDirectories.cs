@@ -54,6 +54,7 @@ internal sealed class LogDirectories : IDisposable
             Interleave = seams.Scheduler.Interleave,
             Producers = hasReplicas ? memory.Producers : MemoryAccount.Fixed(),
             MaxBatchBytes = memory.StoredBatch,
+            BacklogBytes = seams.MachineBytes / 4 / Math.Max(1, disk.LogDirs.Count),
             Space = new SpaceRules(disk.ReserveBytes, TopicNames.IsInternal),
         };
         List<LogDirectory> opened = [];

@@ -30,7 +30,10 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     /// <summary>The memory that the process can use. Limits that have no setting are a part of it.</summary>
     public long MemoryBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-    /// <summary>Tells how much of that memory is in use. It is null if the node shares its process, for example with tests.</summary>
+    /// <summary>Roughly the memory of the machine or container, however the heap is limited. The page cache gets what is left.</summary>
+    internal long MachineBytes { get; init; } = GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes;
+
+    /// <summary>Tells how much of the heap is in use. It is null if the node shares its process, for example with tests.</summary>
     public IHeap? Heap { get; init; }
 
     /// <summary>The way to OAuth providers. Only a node with OAUTHBEARER uses it.</summary>

@@ -8,10 +8,11 @@ namespace Sluice.Storage.Disks;
 /// descriptor to the next file, so whoever shares this object must count its users, as <c>FileLeases</c> does. Our own check only turns a
 /// mistake into an error; it does not prevent a race.
 /// </summary>
-internal sealed class LinuxFile(int descriptor, string path, long knownLength = -1) : IDiskFile, IUncachedFile
+internal sealed class LinuxFile(int descriptor, string path, long knownLength = -1) : IDiskFile, IUncachedFile, ILoadableFile
 {
     private int _descriptor = descriptor;
     private bool? _isDirect;
+    private bool _hasSeenPages; // The kernel has once counted a cached page of this file, so a count of 0 can be believed.
 
     /// <inheritdoc/>
     public int Descriptor => _descriptor;
@@ -34,6 +35,9 @@ internal sealed class LinuxFile(int descriptor, string path, long knownLength = 
         LinuxFailure.ThrowIf(read.Error, "read", path);
         return (int)read.Value;
     }
+
+    /// <inheritdoc/>
+    public bool TryLoad(long position, long length) => FileCalls.LoadIntoCache(Live("read"), position, length) == Errno.None;
 
     /// <inheritdoc/>
     public void WriteAt(long position, ReadOnlySpan<byte> bytes) =>
@@ -79,10 +83,12 @@ internal sealed class LinuxFile(int descriptor, string path, long knownLength = 
         if (length <= 0) return true;
         int descriptor = Live("cachestat");
         SysResult cached = PathCalls.CachedPages(descriptor, position, length);
-        if (!cached.Ok || cached.Value == 0)
+        if (cached is { Ok: true, Value: > 0 }) _hasSeenPages = true;
+        if (!cached.Ok || !_hasSeenPages)
         {
             // The kernel is too old or forbids the call, or it never sees the pages of this file system. That is so with overlayfs, which
-            // containers have. Reads that may not wait, at both ends, give a good guess.
+            // containers have. Reads that may not wait, at both ends, give a good guess. They are the last resort, because they make
+            // the calling thread start the system's read-ahead.
             return MayBeCached(descriptor, position) && MayBeCached(descriptor, position + length - 1);
         }
 

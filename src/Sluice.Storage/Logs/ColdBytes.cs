@@ -89,7 +89,7 @@ public sealed class ColdBytes
     internal bool HasChecked { get; }
 
     /// <summary>Loads the bytes. Waits for the disk: do not call it on a processor loop or under a lock.</summary>
-    /// <param name="scratch">Memory for the reads.</param>
+    /// <param name="scratch">Memory for the reads, if the disk cannot load bytes without copying them.</param>
     /// <param name="keeps">
     /// True to keep the file open and the index in memory until <see cref="Release"/>. Otherwise other loads may push them out.
     /// </param>
@@ -101,8 +101,10 @@ public sealed class ColdBytes
             using FileLease? file = _segment.Log.TryAcquireForResponse();
             WasRefused = file is null;
             if (file is null) return;
+            Directory.Backlog.BeforeLoad(file, _position, Math.Max(_end, _position + Length));
             if (_check is not null) _end = _check.Run(file);
-            else ReadThrough(file, _position, _end, scratch);
+            else Load(file, _position, _end, scratch);
+            Directory.Backlog.AfterLoad(file, _position, _end);
             _isLoaded = true;
             if (keeps) Keep(file, index);
         }
@@ -147,13 +149,17 @@ public sealed class ColdBytes
     /// <summary>Reads a region that is being sent, so that it is in the page cache.</summary>
     public static void Read(FileRegion region, Span<byte> scratch)
     {
+        long end = region.Position + region.Length;
+        var file = region.File as FileLease;
         try
         {
-            ReadThrough(region.File, region.Position, region.Position + region.Length, scratch);
+            file?.Directory?.Backlog.BeforeLoad(file, region.Position, end);
+            Load(region.File, region.Position, end, scratch);
+            file?.Directory?.Backlog.AfterLoad(file, region.Position, end);
         }
         catch (DiskException e)
         {
-            Failed((region.File as FileLease)?.Directory, e);
+            Failed(file?.Directory, e);
         }
     }
 
@@ -164,8 +170,9 @@ public sealed class ColdBytes
         if (Interlocked.CompareExchange(ref _kept, kept, null) is not null) file.Dispose();
     }
 
-    private static void ReadThrough(IFileSource file, long from, long to, Span<byte> scratch)
+    private static void Load(IFileSource file, long from, long to, Span<byte> scratch)
     {
+        if (file is FileLease { File: ILoadableFile loadable } && loadable.TryLoad(from, to - from)) return;
         while (from < to)
         {
             int read = file.ReadAt(from, scratch[..(int)Math.Min(scratch.Length, to - from)]);

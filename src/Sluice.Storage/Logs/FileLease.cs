@@ -43,7 +43,9 @@ public sealed class FileLease : IFileLease
     public int ReadAt(long position, Span<byte> into) => File.ReadAt(position, into);
 
     /// <inheritdoc/>
-    public bool IsCached(long position, long length) => File.IsCached(position, length);
+    /// <remarks>The bytes of a backlog count as cached only after a load has reported them to the <see cref="BacklogCache"/>.</remarks>
+    public bool IsCached(long position, long length) =>
+        Owner.Backlog?.AreAllCounted(position, length) != false && File.IsCached(position, length);
 
     /// <inheritdoc/>
     public IFileLease Share()

@@ -17,6 +17,7 @@ internal sealed class LeasedFile : IDisposable
     private volatile DiskException? _flushFailure;
     private volatile bool _finished;
     private volatile string _path;
+    private volatile BacklogPages? _backlog;
 
     internal LeasedFile(FileLeases leases, string path)
     {
@@ -26,6 +27,13 @@ internal sealed class LeasedFile : IDisposable
 
     /// <summary>The log directory of the file, if known.</summary>
     public LogDirectory? Directory { get; init; }
+
+    /// <summary>The part of the file that lagging readers load from the disk, or null if no reader has needed the disk.</summary>
+    public BacklogPages? Backlog
+    {
+        get => _backlog;
+        set => _backlog = value;
+    }
 
     /// <summary>True while the file is open.</summary>
     public bool IsOpen => Volatile.Read(ref _open) is not null;

@@ -43,6 +43,7 @@ public sealed partial class LogDirectory : IDisposable
         ProducerMemory = services.Producers;
         CreateProducerStates = () => new(services.Producers, services.LastGuard);
         MaxBatchBytes = services.MaxBatchBytes;
+        Backlog = new BacklogCache(services.BacklogBytes);
         _interleave = services.Interleave;
         Random = services.Random;
         Properties = properties;
@@ -79,6 +80,9 @@ public sealed partial class LogDirectory : IDisposable
 
     /// <inheritdoc cref="LogDirectoryServices.MaxBatchBytes"/>
     public int MaxBatchBytes { get; }
+
+    /// <summary>The limit for what lagging readers of this directory keep in the page cache.</summary>
+    internal BacklogCache Backlog { get; }
 
     /// <summary>The node's source of randomness.</summary>
     internal IRandomSource Random { get; }

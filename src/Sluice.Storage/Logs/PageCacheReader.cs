@@ -55,6 +55,9 @@ internal sealed class PageCacheReader : IFileSource
         _isEvicted = false;
         if (!MayRead(position, Math.Min(length, WindowBytes)) || _isEvicted) return 0;
         if (position >= _recentFrom) return length;
+
+        // The pages of a backlog may be dropped while the response waits for a slow client, so the sender must ask for itself.
+        if (position < _file.Owner.Backlog?.End) return 0;
         long known = IsTrusted(position) ? _warmTo - position : 0;
         return (int)Math.Min(length, Math.Max(known, WindowBytes));
     }

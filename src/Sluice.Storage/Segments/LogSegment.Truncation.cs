@@ -52,6 +52,7 @@ internal sealed partial class LogSegment
         if (cut.SizeBytes != SizeBytes) OffsetSum = cut.SizeBytes == 0 ? 0 : null;
         SizeBytes = cut.SizeBytes;
         Newest = null;
+        Log.Backlog = null; // What is appended in place of the removed batches is no backlog.
         Sound.OnCut(SizeBytes, cut.EndOffset);
         _bytesSinceEntry = 0;
         if (SizeBytes == 0) _firstTimestampMs = -1;

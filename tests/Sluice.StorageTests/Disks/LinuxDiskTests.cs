@@ -17,6 +17,29 @@ public sealed class LinuxDiskTests : FileSystemConformance
         Assert.True(file.Descriptor > 2);
     }
 
+    [Fact]
+    public void A_range_is_loaded_without_a_copy_up_to_the_end_of_the_file()
+    {
+        using IDiskFile file = Disk.Open($"{Root}/f", DiskOpenMode.CreateNew);
+        file.WriteAt(0, new byte[1 << 20]);
+        file.Flush();
+        file.DropCache(0, file.Length);
+
+        Assert.True(((ILoadableFile)file).TryLoad(100, 2 << 20));
+
+        Assert.True(file.IsCached(0, file.Length));
+    }
+
+    /// <summary>No process has memory at the address 0, so the kernel fails there as it does with a bad block.</summary>
+    [Fact]
+    public void A_load_that_fails_leaves_the_error_to_an_ordinary_read()
+    {
+        using IDiskFile file = Disk.Open("/proc/self/mem", DiskOpenMode.Read);
+
+        Assert.False(((ILoadableFile)file).TryLoad(0, 4096));
+        Assert.Throws<DiskException>(() => file.ReadAt(0, new byte[4096]));
+    }
+
     /// <summary>It is the same with overlayfs, which containers have, but only root could mount one for a test.</summary>
     [Fact]
     public void Bytes_count_as_cached_if_the_kernel_sees_no_pages_of_their_file_system()

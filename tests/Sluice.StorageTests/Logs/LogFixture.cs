@@ -22,7 +22,7 @@ internal sealed class LogFixture : IDisposable
 
     public LogFixture(
         LogSettings? settings = null, IDisk? disk = null, string root = "/data", IndexBudget? indexes = null,
-        MemoryAccount? producers = null)
+        MemoryAccount? producers = null, long backlogBytes = 1 << 30)
     {
         Disk = disk ?? new MemoryDisk();
         Root = root;
@@ -35,7 +35,7 @@ internal sealed class LogFixture : IDisposable
         }
 
         Indexes = indexes ?? new IndexBudget(1 << 20);
-        Directory = OpenDirectory(producers ?? MemoryAccount.Fixed());
+        Directory = OpenDirectory(producers ?? MemoryAccount.Fixed(), backlogBytes);
     }
 
     public IDisk Disk { get; }
@@ -165,11 +165,12 @@ internal sealed class LogFixture : IDisposable
         Assert.Equal(0, Indexes.PinnedBytes);
     }
 
-    private LogDirectory OpenDirectory(MemoryAccount producers)
+    private LogDirectory OpenDirectory(MemoryAccount producers, long backlogBytes)
     {
         var services = new LogDirectoryServices(Disk, new FileLeases(Disk, 64), Indexes, new FixedRandom())
         {
             Producers = producers,
+            BacklogBytes = backlogBytes,
         };
         return LogDirectory.Open(Root, services, new ExpectedIdentity(1), Now);
     }
