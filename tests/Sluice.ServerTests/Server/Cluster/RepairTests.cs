@@ -126,10 +126,25 @@ public sealed class RepairTests
     public void A_fresh_batch_that_got_the_offset_of_a_later_one_is_not_served_in_its_place()
     {
         var cluster = new DamagedCluster();
-        cluster.Write(10);
+        cluster.Write(11); // The first ten are in ended segments, which readers must search.
         Flip(cluster.Leader(), 5, position: 7, bit: 1);
 
         Assert.DoesNotContain((7L, "value 5"), Batches.Read(cluster.Leader().Connect().Fetch(Topic, 0, 7).Records));
+
+        cluster.WaitFor(() => cluster.CountLines("Found damage") > 0);
+        cluster.WaitUntilSound();
+        DamageScenes.AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_new_batch_with_a_wrong_offset_is_found_when_it_is_fetched_and_misleads_no_reader_of_later_ones()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(10);
+        Flip(cluster.Leader(), 6, position: 7, bit: 0);
+
+        Assert.Equal(cluster.Written[7..], Batches.Read(cluster.Leader().Connect().Fetch(Topic, 0, 7).Records));
+        Assert.Empty(Batches.Read(cluster.Leader().Connect().Fetch(Topic, 0, 6).Records));
 
         cluster.WaitFor(() => cluster.CountLines("Found damage") > 0);
         cluster.WaitUntilSound();
