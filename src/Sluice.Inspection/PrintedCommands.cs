@@ -23,7 +23,7 @@ internal sealed partial record PrintedCommands(string Address, string Flags)
     private static readonly string[] WithCluster =
     [
         "topic", "produce", "consume", "tail", "group", "share-group", "dlt", "schema", "config", "apply", "cluster", "console", "registry",
-        "user", "acl", "quota", "audit", "backup create", "bench", "capacity", "doctor",
+        "user", "acl", "quota", "audit", "backup create", "bench", "capacity", "doctor", "schedule",
     ];
 
     /// <summary>These commands work on files, although their siblings work on a cluster.</summary>

@@ -6,6 +6,7 @@ using Sluice.WebConsole.Groups;
 using Sluice.WebConsole.Messages;
 using Sluice.WebConsole.Overview;
 using Sluice.WebConsole.Quorum;
+using Sluice.WebConsole.Schedules;
 using Sluice.WebConsole.Schemas;
 using Sluice.WebConsole.Settings;
 using Sluice.WebConsole.Topics;
@@ -25,6 +26,7 @@ internal static class Areas
         SchemasApi.Map(routes);
         GroupsApi.Map(routes);
         DeadLettersApi.Map(routes);
+        SchedulesApi.Map(routes);
         BrokersApi.Map(routes);
         BalanceApi.Map(routes);
         QuorumApi.Map(routes);

@@ -17,6 +17,7 @@ using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Nodes;
 using Sluice.Cli.Commands.Producing;
 using Sluice.Cli.Commands.Quotas;
+using Sluice.Cli.Commands.Schedules;
 using Sluice.Cli.Commands.Schemas;
 using Sluice.Cli.Commands.Tls;
 using Sluice.Cli.Commands.Topics;
@@ -48,6 +49,7 @@ internal static class SluiceCommand
             ("group", static _ => GroupCommands.Create()),
             ("share-group", static _ => GroupCommands.CreateForShareGroups()),
             ("dlt", static _ => DltCommands.Create()),
+            ("schedule", static _ => ScheduleCommands.Create()),
             ("schema", static _ => SchemaCommand.CreateGroup()),
         ]),
         ("Operate a cluster",

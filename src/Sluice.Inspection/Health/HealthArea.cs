@@ -21,4 +21,7 @@ internal enum HealthArea
 
     /// <summary>Topics that were deleted, and are kept for a restore.</summary>
     DeletedTopics,
+
+    /// <summary>Scheduled records that are not delivered as they should be.</summary>
+    Schedules,
 }

@@ -51,7 +51,7 @@ internal static class HealthJudge
             from report in snapshot.Reports
             from finding in report.Value
             orderby finding.IsProblem descending, finding.Node == report.Key descending, report.Key
-            group finding by (finding.Kind, finding.Node) into alike
+            group finding by Identify(finding) into alike
             select alike.First();
         List<HealthFinding> sorted = merged.Select(Adopt)
             .OrderByDescending(static finding => finding.Severity)
@@ -63,8 +63,15 @@ internal static class HealthJudge
         string rest = $"Further findings about nodes are left out: {sorted.Count - MostNodeFindings}.";
         return [.. sorted.Take(MostNodeFindings - 1), last with { Cause = $"{last.Cause} {rest}" }];
 
-        HealthFinding Adopt(ReportedFinding finding) =>
-            new(finding.Kind, Weigh(finding), HealthArea.Nodes, finding.Cause, finding.Effect, finding.Remedy) { Nodes = [finding.Node] };
+        // Each leader of a schedule topic reports under its own id, even if all of them say the same.
+        static (string, int?, string?) Identify(ReportedFinding finding) =>
+            NodeFindingKinds.IsOfSchedule(finding) ? (finding.Kind, null, finding.Cause) : (finding.Kind, finding.Node, null);
+
+        HealthFinding Adopt(ReportedFinding finding)
+        {
+            HealthArea area = NodeFindingKinds.IsOfSchedule(finding) ? HealthArea.Schedules : HealthArea.Nodes;
+            return new(finding.Kind, Weigh(finding), area, finding.Cause, finding.Effect, finding.Remedy) { Nodes = [finding.Node] };
+        }
 
         Severity Weigh(ReportedFinding finding)
         {

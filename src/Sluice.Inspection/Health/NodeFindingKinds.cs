@@ -12,9 +12,12 @@ internal static class NodeFindingKinds
 
     public static bool IsDrain(ReportedFinding finding) => finding.Kind == Drained;
 
+    /// <summary>True for a finding about a schedule topic. Its node is only the leader that reports it, and is not at fault.</summary>
+    public static bool IsOfSchedule(ReportedFinding finding) => finding.Kind.StartsWith("schedule-", StringComparison.Ordinal);
+
     /// <summary>True if the node can't be relied on to replicate. A demoted node without another finding is well again.</summary>
     public static bool HindersWork(ReportedFinding finding) =>
-        finding is { IsProblem: true, Kind: not (WrongClock or Demoted or RefusedProducers) };
+        finding is { IsProblem: true, Kind: not (WrongClock or Demoted or RefusedProducers) } && !IsOfSchedule(finding);
 
     /// <summary>True if the finding is a reason why replicas are missing from an ISR.</summary>
     public static bool ExplainsShrunkIsr(ReportedFinding finding) =>

@@ -48,5 +48,7 @@ internal sealed record SettingRow(string Name, string? Value, ConfigOrigin Sourc
 /// <summary>A new value, or null to remove the target's own.</summary>
 internal sealed record SettingEdit(string Name, string? Value, bool AcceptsDeletion = false);
 
-/// <summary>The result of a dry run that the cluster has accepted. The warning says that records may be deleted.</summary>
-internal sealed record SettingPreview(string? Warning);
+/// <summary>The result of a dry run that the cluster has accepted.</summary>
+/// <param name="Warning">Says that records may be deleted, to which the user must agree.</param>
+/// <param name="Note">Says what happens to scheduled records.</param>
+internal sealed record SettingPreview(string? Warning, string? Note);

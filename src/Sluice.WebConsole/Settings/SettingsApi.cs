@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Sluice.Inspection;
+using Sluice.Inspection.Scheduling;
+using Sluice.Metadata.Scheduling;
 using Sluice.WebConsole.Brokers;
 
 namespace Sluice.WebConsole.Settings;
@@ -23,12 +25,21 @@ internal static class SettingsApi
     {
         ConfigTarget target = await FindTargetAsync(call);
         IReadOnlyDictionary<string, ConfigValue> own = await call.Admin.DescribeConfigAsync(target, call.Cancellation);
-        SettingRow[] inherited = target == ConfigTarget.AllBrokers ? await ListInheritedAsync(call) : [];
+        SettingRow[] inherited = target == ConfigTarget.AllBrokers ? await ListInheritedAsync(call) : await ListUnsetAsync(call, target);
         return
         [
             .. own.Select(one => SettingRow.Of(target, one.Key, one.Value)).UnionBy(inherited, static row => row.Name)
                 .OrderBy(static row => row.Name, StringComparer.Ordinal),
         ];
+    }
+
+    /// <summary>Brokers list the settings of schedule topics only if they are set or named. Users need a row to set them.</summary>
+    private static async Task<SettingRow[]> ListUnsetAsync(Call call, ConfigTarget target)
+    {
+        if (target.Type != ConfigTargetType.Topic) return [];
+        string[] names = [ScheduleSettings.Target, ScheduleSettings.Delay];
+        var described = await call.Admin.DescribeNamedConfigsAsync([target], names, call.Cancellation);
+        return [.. described[0].EnsureSuccess().Select(one => SettingRow.Of(target, one.Key, one.Value))];
     }
 
     /// <summary>For all brokers, a cluster names only what was set. The rest is what the first broker has, less its own changes.</summary>
@@ -56,7 +67,7 @@ internal static class SettingsApi
         SettingEdit edit = await call.ReadAsync(SettingsJson.Default.SettingEdit);
         call.Audit($"dry run for {edit.Name}");
         ConfigTarget target = await FindTargetAsync(call);
-        return new SettingPreview(await CheckAsync(call, target, await ToChangeAsync(call, target, edit)));
+        return await CheckAsync(call, target, await ToChangeAsync(call, target, edit));
     }
 
     private static async Task ChangeAsync(Call call)
@@ -69,19 +80,20 @@ internal static class SettingsApi
             : SettingRow.FindDefinition(target, edit.Name) is { IsSensitive: false } ? $"set {edit.Name} of {target} to {edit.Value}"
             : $"set {edit.Name} of {target}");
         ConfigChange change = await ToChangeAsync(call, target, edit);
-        if (!edit.AcceptsDeletion && await CheckAsync(call, target, change) is { } warning)
+        if (!edit.AcceptsDeletion && await CheckAsync(call, target, change) is { Warning: { } warning })
             throw new ProblemException(409, $"{warning} Nothing was changed, because you have not agreed to that.");
         await call.Admin.AlterConfigAsync(target, [change], validateOnly: false, call.Cancellation);
     }
 
-    /// <summary>Lets the cluster check a change. Returns a warning if it may delete records.</summary>
-    private static async Task<string?> CheckAsync(Call call, ConfigTarget target, ConfigChange change)
+    /// <summary>Lets the cluster check a change. The result has a warning if the change may delete records.</summary>
+    private static async Task<SettingPreview> CheckAsync(Call call, ConfigTarget target, ConfigChange change)
     {
         await call.Admin.AlterConfigAsync(target, [change], validateOnly: true, call.Cancellation);
         ConfigValue? before = (await call.Admin.DescribeConfigAsync(target, call.Cancellation)).GetValueOrDefault(change.Name);
-        return RetentionRisk.MayDeleteRecords(target, change, before)
+        string? warning = RetentionRisk.MayDeleteRecords(target, change, before)
             ? $"With this change, records of {target} may be deleted that would have been kept. They can't be brought back."
             : null;
+        return new SettingPreview(warning, await ScheduleTopics.WarnOfChangeAsync(call.Admin, target, change, before, call.Cancellation));
     }
 
     private static async Task<ConfigChange> ToChangeAsync(Call call, ConfigTarget target, SettingEdit edit)

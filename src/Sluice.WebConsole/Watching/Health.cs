@@ -56,6 +56,7 @@ internal sealed record Health(string Level, string Sentence, long Since, IReadOn
             bool isOfLetters = stored.Kind.StartsWith("dead-letters", StringComparison.Ordinal);
             return isOfLetters ? "but dead letters need attention" : "but the storage needs attention";
         }
+        if (Array.Exists(problems, static finding => finding.Area == HealthArea.Schedules)) return "but scheduled records need attention";
         return report.Ailing.Count > 0 ? "and all partitions are in sync except on drained brokers" : "and all partitions are in sync";
 
         string? Count(PartitionState state, string singular, string plural) => report.Ailing.Count(ailing => ailing.State == state) switch

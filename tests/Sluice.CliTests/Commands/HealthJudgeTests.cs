@@ -36,6 +36,20 @@ public sealed class HealthJudgeTests
     }
 
     [Fact]
+    public void A_fault_of_a_schedule_topic_is_shown_once_and_its_leaders_are_not_taken_for_sick()
+    {
+        ReportedFinding held = Reported("schedule-held", 3);
+        HealthSnapshot snapshot = Snapshot(WithoutThree) with
+        {
+            Reports = Reports([held with { Node = 1, Cause = "another topic" }], [held with { Node = 2 }], [held]),
+        };
+
+        Assert.Equal(2, HealthJudge.Judge(snapshot).Findings.Count(static finding => finding.Area == HealthArea.Schedules));
+        Assert.DoesNotContain("schedule-held", Find("under-replicated", snapshot).Remedy, StringComparison.Ordinal);
+        Assert.False(NodeFindingKinds.HindersWork(held));
+    }
+
+    [Fact]
     public void Reports_of_the_same_fault_become_one_finding_with_the_words_of_the_culprit()
     {
         ReportedFinding stalled = Reported("disk-stalled", 3);

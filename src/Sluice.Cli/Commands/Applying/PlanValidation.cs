@@ -6,6 +6,7 @@ using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Inspection;
+using Sluice.Inspection.Scheduling;
 
 namespace Sluice.Cli.Commands.Applying;
 
@@ -19,7 +20,8 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
 {
     public async Task RunAsync()
     {
-        foreach (AdminResult<Change[]> result in await new ChangeRequests(admin, validateOnly: true).SendAsync(plan.Changes))
+        List<Change> verifiable = SchedulePlanner.KeepVerifiable(plan.Changes);
+        foreach (AdminResult<Change[]> result in await new ChangeRequests(admin, validateOnly: true).SendAsync(verifiable))
         {
             if (result.Error is { } error) AddRefusal(result.Item, error);
             else WarnOfIdleSettings(result.Item);
@@ -32,6 +34,7 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
             plan.Refuse(ranged.Place, problem);
         await DropRisksOfEmptyTopicsAsync();
         await AddRisksOfRestorableTopicsAsync();
+        await WarnOfTargetsAsync();
 
         ConfigChange[] ofCluster =
             [.. from one in plan.Changes.OfType<Change.SetSetting>() where one.Target == ConfigTarget.AllBrokers select one.Setting];
@@ -97,6 +100,15 @@ internal sealed class PlanValidation(CommandRun run, IAdminClient admin, Plan pl
         }
 
         string? FindValue(string name) => Array.Find(settings, setting => setting.Name == name)?.Value;
+    }
+
+    private async Task WarnOfTargetsAsync()
+    {
+        foreach (Change.SetSetting change in plan.Changes.OfType<Change.SetSetting>())
+        {
+            if (await ScheduleTopics.WarnOfChangeAsync(admin, change.Target, change.Setting, change.Present) is { } warning)
+                plan.Warnings.Add(warning);
+        }
     }
 
     /// <summary>Covers the changes that have no validate-only request.</summary>

@@ -2,6 +2,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Topics;
 using Sluice.Inspection;
+using Sluice.Inspection.Scheduling;
 
 namespace Sluice.Cli.Commands.Configs;
 
@@ -43,6 +44,11 @@ internal static class SettingChanges
             IdleSettings.Warn(run, changes, name => settings.GetValueOrDefault(name)?.Value, replicas);
         }
         else IdleSettings.Warn(run, changes, static _ => null, replicas: int.MaxValue);
+        foreach (ConfigChange change in changes)
+        {
+            if (await ScheduleTopics.WarnOfChangeAsync(admin, target, change, settings.GetValueOrDefault(change.Name)) is { } warning)
+                run.Warn(warning);
+        }
         if (Array.Find(changes, IsRisky) is { } risky && !run.IsConfirmed && await MayHaveRecordsAsync(run, admin, target))
         {
             string risk = $"With this change of {risky.Name}, records of {Describe(target)} may be deleted sooner.";

@@ -52,6 +52,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             .. unfenced.Select(broker => CheckThreadsAsync(broker, health)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Storage)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Clients)),
+            ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Schedules)),
             .. CoordinatorTopic.All.Select(topic => CheckTopicAsync(topic, health)),
             CheckCostAsync(cluster, prices),
         ];

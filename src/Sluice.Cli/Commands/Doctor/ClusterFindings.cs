@@ -116,6 +116,7 @@ internal static class ClusterFindings
         HealthArea.Redundancy => RedundancyCheck,
         HealthArea.Moves => MovesCheck,
         HealthArea.DeletedTopics => DeletedCheck,
+        HealthArea.Schedules => "schedules",
         _ => StorageCheck,
     };
 }

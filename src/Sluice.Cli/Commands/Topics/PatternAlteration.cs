@@ -4,6 +4,7 @@ using Sluice.Cli.Engines.ReplicationFactors;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection;
+using Sluice.Inspection.Scheduling;
 
 namespace Sluice.Cli.Commands.Topics;
 
@@ -63,6 +64,11 @@ internal sealed class PatternAlteration(CommandRun run, IAdminClient admin, Topi
             int replicas = factor ?? CountReplicas(byTarget[target]);
             foreach (string doubt in IdleSettings.ListDoubts(needed, name => present.GetValueOrDefault(name)?.Value, replicas))
                 _doubts.Add((doubt, target.Name));
+            foreach (ConfigChange change in needed)
+            {
+                if (await ScheduleTopics.WarnOfChangeAsync(admin, target, change, present.GetValueOrDefault(change.Name)) is { } warning)
+                    run.Warn(warning);
+            }
         }
         foreach (var validated in await admin.AlterConfigsAsync(_settings, validateOnly: true)) validated.EnsureSuccess();
     }

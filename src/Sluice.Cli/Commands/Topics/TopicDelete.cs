@@ -4,6 +4,7 @@ using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection;
+using Sluice.Inspection.Scheduling;
 
 namespace Sluice.Cli.Commands.Topics;
 
@@ -38,6 +39,7 @@ internal sealed class TopicDelete : FriendlyCommand
         if (await TopicRoles.FindSchemaTopicAsync(client.Admin, topics) is { } schemas)
             throw new CommandFailedException($"Nothing was deleted.\n{TopicRoles.DescribeLoss(schemas)}\nOnly kafka-topics deletes it.");
         if (topics.Length == 0) return run.Finish("There is no such topic, so nothing was deleted.");
+        await WarnOfTargetsAsync(run, client.Admin, topics);
         if (run.IsDryRun || !run.IsConfirmed)
         {
             TopicContents contents = await TopicContents.ReadAsync(run, client.Admin, topics);
@@ -55,6 +57,14 @@ internal sealed class TopicDelete : FriendlyCommand
         foreach (var deleted in results.Where(static one => one.Error is null)) run.Say($"Deleted the topic \"{deleted.Item}\".");
         if (results.Any(static result => result.Error is null)) SayHowToUndo(run, topics, await DeletedTopics.TryListAsync(client.Admin));
         return run.Report(results);
+    }
+
+    private static async Task WarnOfTargetsAsync(CommandRun run, IAdminClient admin, TopicDescription[] topics)
+    {
+        var reading = ScheduleTopics.ReadTargetsAsync(run.WithoutWaiting(admin), CancellationToken.None);
+        if (await run.TryReadAsync("checks for schedule topics", reading) is not { } targets) return;
+        foreach (string warning in ScheduleTopics.WarnOfDeletion(targets, topics.Select(static topic => topic.Name).ToHashSet()))
+            run.Warn(warning);
     }
 
     /// <summary>Prints the plan, and returns what is lost.</summary>

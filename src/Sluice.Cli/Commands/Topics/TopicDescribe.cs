@@ -7,6 +7,7 @@ using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection;
 using Sluice.Inspection.Groups;
+using Sluice.Inspection.Scheduling;
 
 namespace Sluice.Cli.Commands.Topics;
 
@@ -74,6 +75,7 @@ internal sealed class TopicDescribe : FriendlyCommand
             LagSum? lag = group.Starts is { } starts ? SumShareLag(starts, topic.Name) : SumLag(group, topic.Name, contents);
             if (lag is not null) groups.Add(group.Listing.Id, GroupRows.DescribeLag(lag.Value));
         }
+        (string, Cell)[] schedule = ScheduleTopics.FindTarget(settings) is { } target ? [("scheduleTarget", target)] : [];
         return
         [
             ("topic", topic.Name),
@@ -82,6 +84,7 @@ internal sealed class TopicDescribe : FriendlyCommand
             ("sizeBytes", Cell.Size(contents.GetSize(topic))),
             ("cleanupPolicy", settings.GetValueOrDefault("cleanup.policy")?.Value),
             ("retentionMs", DescribeRetention(settings.GetValueOrDefault("retention.ms")?.Value)),
+            .. schedule,
             ("partitions", ListPartitions(topic, contents)),
             ("settings", SettingRows.List(settings.Where(static one => one.Value.Origin == ConfigOrigin.Topic))),
             ("groups", groups),

@@ -15,7 +15,7 @@ internal sealed record StoredTopic(string Name, double DiskBytes, int Partitions
     /// <summary>Null if the settings could not be read.</summary>
     public bool? IsTiered { get; init; }
 
-    /// <summary>False if it is compacted or internal, or if its uploads were stopped on purpose.</summary>
+    /// <summary>False if it is compacted, internal or a schedule topic, or if its uploads were stopped on purpose.</summary>
     public bool MayUpload { get; init; }
 
     public bool HasLocalRetention { get; init; }

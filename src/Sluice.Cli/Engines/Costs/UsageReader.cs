@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Metadata.Controller;
+using Sluice.Metadata.Scheduling;
 
 namespace Sluice.Cli.Engines.Costs;
 
@@ -13,7 +14,7 @@ internal sealed class UsageReader(IAdminClient admin, TimeSpan limit)
     private static readonly string[] Settings =
     [
         "cleanup.policy", "remote.storage.enable", "remote.log.copy.disable", "retention.ms", "retention.bytes", "local.retention.ms",
-        "local.retention.bytes", "segment.bytes",
+        "local.retention.bytes", "segment.bytes", ScheduleSettings.Target,
     ];
 
     public async Task<CountedUsage> ReadAsync(ClusterDescription cluster)
@@ -53,10 +54,11 @@ internal sealed class UsageReader(IAdminClient admin, TimeSpan limit)
         if (TopicNames.IsInternal(name)) return topic with { IsTiered = false };
         if (settings is null) return topic;
         bool isCompacted = settings.GetValueOrDefault("cleanup.policy")?.Contains("compact", StringComparison.Ordinal) == true;
+        bool isScheduleTopic = ScheduleSettings.ReadTarget(settings.GetValueOrDefault(ScheduleSettings.Target)) is not null;
         return topic with
         {
             IsTiered = IsOn("remote.storage.enable"),
-            MayUpload = !isCompacted && !IsOn("remote.log.copy.disable"),
+            MayUpload = !isCompacted && !isScheduleTopic && !IsOn("remote.log.copy.disable"),
             HasLocalRetention = Limit("local.retention.ms") is not null || Limit("local.retention.bytes") is not null,
             RetentionSeconds = Limit("retention.ms") / 1_000 ?? double.PositiveInfinity,
             HasSizeLimit = Limit("retention.bytes") is not null,

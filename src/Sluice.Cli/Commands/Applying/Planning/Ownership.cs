@@ -32,7 +32,7 @@ internal static class Ownership
 
     /// <summary>True for the settings that the controller stores with a target. A paused schedule topic needs them too.</summary>
     public static bool KeepsScheduledRecords(string name, IEnumerable<string> namesOfTopic) =>
-        ScheduleSettings.IsRequired(name) && namesOfTopic.Contains(ScheduleSettings.Target);
+        ScheduleSettings.IsRequired(name) && namesOfTopic.Any(static other => other is ScheduleSettings.Target or ScheduleSettings.Delay);
 
     public static bool IsReadable(ConfigValue setting) => setting is { IsSecret: false, Value: not null };
 

@@ -22,7 +22,7 @@ internal static class SettingPlanner
 
         foreach (string name in present.Keys.Except(wanted.Select(static setting => setting.Name)).Order(StringComparer.Ordinal))
         {
-            if (Ownership.KeepsScheduledRecords(name, present.Keys)) continue;
+            if (Ownership.KeepsScheduledRecords(name, present.Keys.Concat(wanted.Select(static setting => setting.Name)))) continue;
             if (OwnOrigin.IsOwn(target, present[name]) && Ownership.MayBePruned(target, name, present[name]))
                 plan.AddDeletion(Sections.Settings, ToChange(target, ConfigChange.Reset(name), present[name]));
         }

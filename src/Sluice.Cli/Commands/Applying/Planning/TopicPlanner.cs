@@ -25,6 +25,7 @@ internal static class TopicPlanner
         }
 
         AddDeletions(plan, present.Keys.Except(listed).Where(name => !Ownership.IsIgnored(file, name)).Select(name => present[name]));
+        SchedulePlanner.Check(plan, file, present);
     }
 
     private static string ToMetricName(string topic) => topic.Replace('.', '_');

@@ -8,8 +8,8 @@ type Word = string | number | false | null | undefined;
  */
 export function cli(...words: Word[]): string {
   // The name of a topic, group or user follows the command. If it looks like a flag, it must come last, after "--".
-  const at = { produce: 1, consume: 1, topic: 2, group: 2, "share-group": 2, user: 2, schema: 2 }[String(words[0])];
-  if (at && String(words[at]).startsWith("-") && words[1] !== "list") {
+  const at = { produce: 1, consume: 1, topic: 2, group: 2, "share-group": 2, user: 2, schema: 2, schedule: 2 }[String(words[0])];
+  if (at && String(words[at]).startsWith("-") && (words[1] !== "list" || words[0] === "schedule")) {
     const names = words.splice(at, words[0] === "produce" || (words[0] === "topic" && words[1] === "export") ? 2 : 1);
     words.push("--", ...names);
   }

@@ -62,8 +62,8 @@ export function SettingDialog({ target, setting, reset, onClose }: Props) {
         )}
         <div role="status">
           {preview ? (
-            <Notice tone={preview.warning ? "warn" : "good"}>
-              {preview.warning ?? "The cluster would accept this. Nothing has changed yet."}
+            <Notice tone={preview.warning || preview.note ? "warn" : "good"}>
+              {preview.warning ?? preview.note ?? "The cluster would accept this. Nothing has changed yet."}
             </Notice>
           ) : (
             <Notice>The check is a dry run, which changes nothing.</Notice>

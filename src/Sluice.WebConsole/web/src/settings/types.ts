@@ -16,4 +16,5 @@ export interface Setting {
 
 export interface Preview {
   warning: string | null;
+  note: string | null;
 }

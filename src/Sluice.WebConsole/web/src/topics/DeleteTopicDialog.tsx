@@ -1,5 +1,6 @@
 import { useState } from "react";
 import { change, cli, format, useApi } from "../lib";
+import { TargetDeletionNotice } from "../schedules/targets";
 import { FormDialog, Notice, TextField, toast } from "../ui";
 import type { DeletedTopics, TopicRow } from "./types";
 
@@ -28,6 +29,7 @@ export function DeleteTopicDialog({ topic, onDeleted, onClose }: { topic: TopicR
         This deletes the topic and its {records ? format.plural(records, "record") : "records"}
         {retentionMs ? `. You can restore it under “Deleted topics” for ${format.duration(retentionMs)}.` : ", and can't be undone."}
         {groups > 0 && ` It is read by ${format.plural(groups, "group")}.`}
+        <TargetDeletionNotice deleted={[name]} />
       </Notice>
       <TextField label="Type the name of the topic to confirm" value={typed} onChange={setTyped} />
     </FormDialog>

@@ -5,6 +5,8 @@ import { cli, format, navigate, topicPath, useApi } from "../lib";
 import { MessagesTab } from "../messages/MessagesTab";
 import { ProduceTab } from "../messages/ProduceTab";
 import { useCommand } from "../messages/useCommand";
+import { ScheduleTab } from "../schedules/ScheduleTab";
+import { useIsScheduleTopic } from "../schedules/targets";
 import { Settings } from "../settings/Settings";
 import { Button, Loaded, Page, Stat, Stats, Tabs } from "../ui";
 import { ClientsTab } from "./ClientsTab";
@@ -20,6 +22,7 @@ import type { TopicDetails, TopicRow } from "./types";
 const tabs: { id: string; label: string; draw: (details: TopicDetails) => ReactNode }[] = [
   { id: "messages", label: "Messages", draw: ({ topic }) => <MessagesTab topic={topic.name} isInternal={topic.isInternal} /> },
   { id: "dead-letters", label: "Dead letters", draw: ({ topic }) => <LettersTab key={topic.name} topic={topic.name} /> },
+  { id: "scheduled", label: "Scheduled", draw: ({ topic }) => <ScheduleTab key={topic.name} topic={topic.name} /> },
   { id: "produce", label: "Produce", draw: ({ topic }) => <ProduceTab topic={topic.name} /> },
   { id: "partitions", label: "Partitions", draw: details => <PartitionsTab {...details} /> },
   { id: "groups", label: "Groups", draw: details => <GroupsTab {...details} /> },
@@ -32,7 +35,8 @@ export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
   const details = useApi<TopicDetails>(`topics/${encodeURIComponent(topic)}`);
   const [deleting, setDeleting] = useState<"records" | "topic">();
   const current = tabs.find(({ id }) => id === tab) ?? tabs[0];
-  const offered = tabs.filter(({ id }) => id !== "dead-letters" || id === tab || hasLetterName(topic));
+  const applies: Record<string, boolean> = { "dead-letters": hasLetterName(topic), scheduled: useIsScheduleTopic(topic) };
+  const offered = tabs.filter(({ id }) => id === tab || (applies[id] ?? true));
   const row = details.data?.topic;
   const reading = useCommand(topic);
   const command =

@@ -1,0 +1,26 @@
+using Sluice.Inspection.Scheduling;
+using Sluice.WebConsole.Messages;
+
+namespace Sluice.WebConsole.Schedules;
+
+/// <summary>Lists the schedule topics and their pending records, and cancels a record.</summary>
+internal static class SchedulesApi
+{
+    public static void Map(Routes routes)
+    {
+        SchedulesJson json = SchedulesJson.Default;
+        routes.Get("schedule-targets", json.SortedDictionaryStringString,
+            static call => ScheduleTopics.ReadTargetsAsync(call.Admin, call.Cancellation));
+        routes.Get("topics/{topic}/scheduled", json.SchedulePage, SchedulePage.ReadAsync);
+        routes.Change("DELETE", "topics/{topic}/scheduled", json.CancelResult, CancelAsync);
+    }
+
+    private static Task<CancelResult> CancelAsync(Call call)
+    {
+        int partition = (int)call.Number("partition", -1, 0, int.MaxValue);
+        long offset = call.Number("offset", -1, 0, long.MaxValue);
+        if (partition < 0 || offset < 0) throw new ProblemException(400, "Name the record by its partition and its offset.");
+        var canceller = new ScheduleCanceller(call.Admin, call.Path("topic"), new ScheduledFilter { Offset = offset }, call.Time);
+        return canceller.CancelAsync(partition, record => MessageSending.SendAsync(call, [record]), call.Cancellation);
+    }
+}

@@ -1,0 +1,12 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Sluice.Inspection.Scheduling;
+
+namespace Sluice.WebConsole.Schedules;
+
+/// <summary>The JSON of <see cref="SchedulesApi"/>.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
+[JsonSerializable(typeof(SortedDictionary<string, string>))]
+[JsonSerializable(typeof(SchedulePage))]
+[JsonSerializable(typeof(CancelResult))]
+internal sealed partial class SchedulesJson : JsonSerializerContext;
