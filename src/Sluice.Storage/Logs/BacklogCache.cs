@@ -6,14 +6,14 @@ namespace Sluice.Storage.Logs;
 /// <summary>
 /// Limits how much of the page cache the lagging readers of a log directory take. Linux ranks a page that was loaded and then sent above
 /// one that was only written, so without a limit, a consumer that catches up would evict the live tail of every log. Here the oldest loads
-/// are dropped from the page cache once the limit is reached. Until then they stay, so that readers of the same backlog share them.
-/// Any lane that may wait for the disk can call it. The lock is never held during I/O.
+/// are dropped from the page cache once the <see cref="BacklogLimit"/> is reached. Until then they stay, so that readers of the same
+/// backlog share them. Any lane that may wait for the disk can call it. The lock is never held during I/O.
 /// </summary>
 /// <remarks>
 /// The system also reads ahead. So that those pages can't escape the limit, <see cref="FileLease.IsCached"/> denies that a backlog's bytes
 /// are cached until a load has counted them here. For the same reason, a processor loop seldom starts the system's read-ahead.
 /// </remarks>
-internal sealed class BacklogCache(long limitBytes)
+internal sealed class BacklogCache(long usualLimitBytes)
 {
     /// <summary>Linux caches aligned blocks of up to this size, and drops only whole ones.</summary>
     private const int LargestBlockBytes = 2 << 20;
@@ -23,6 +23,7 @@ internal sealed class BacklogCache(long limitBytes)
 
     private readonly Lock _gate = new();
     private readonly Queue<Load> _loads = [];
+    private readonly BacklogLimit _limit = new(usualLimitBytes);
     private long _countedBytes;
 
     /// <summary>Call this before a range is read. If the range needs the disk, the file is a backlog up to its cached end.</summary>
@@ -82,8 +83,8 @@ internal sealed class BacklogCache(long limitBytes)
             {
                 if (pages.IsCounted(piece)) continue;
                 long start = (long)piece * PieceBytes;
-                pages.SetCounted(piece, true);
-                while (piece < lastPiece && !pages.IsCounted(piece + 1)) pages.SetCounted(++piece, true);
+                CountPiece(file, pages, piece);
+                while (piece < lastPiece && !pages.IsCounted(piece + 1)) CountPiece(file, pages, ++piece);
                 var load = new Load(file, start, Math.Min((piece + 1L) * PieceBytes, pages.End));
                 _loads.Enqueue(load);
                 _countedBytes += load.CountedBytes;
@@ -91,15 +92,25 @@ internal sealed class BacklogCache(long limitBytes)
         }
     }
 
+    private void CountPiece(LeasedFile file, BacklogPages pages, int piece)
+    {
+        pages.SetCounted(piece, true);
+        _limit.OnLoaded(file, piece);
+    }
+
     /// <summary>Returns the range to drop next, or null if the limit is kept.</summary>
     private Load? TakeExcess()
     {
         lock (_gate)
         {
-            if (_countedBytes <= limitBytes || !_loads.TryDequeue(out Load oldest)) return null;
+            if (_countedBytes <= _limit.Bytes || !_loads.TryDequeue(out Load oldest)) return null;
             _countedBytes -= oldest.CountedBytes;
             if (oldest.File.Backlog is not { } pages) return oldest with { To = oldest.From }; // The file was truncated.
-            for (int piece = PieceOf(oldest.From); piece <= PieceOf(oldest.To - 1); piece++) pages.SetCounted(piece, false);
+            for (int piece = PieceOf(oldest.From); piece <= PieceOf(oldest.To - 1); piece++)
+            {
+                pages.SetCounted(piece, false);
+                _limit.OnDropped(oldest.File, piece);
+            }
 
             // A block that began in the load before could not be dropped with that load.
             long from = oldest.From;

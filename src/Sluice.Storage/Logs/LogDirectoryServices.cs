@@ -28,7 +28,7 @@ public sealed record LogDirectoryServices(IDisk Disk, FileLeases Files, IndexBud
     /// <summary>Guards are numbered here, because a log replaces all that it knows of producers when it is truncated.</summary>
     internal StrongBox<long> LastGuard { get; } = new();
 
-    /// <summary>The most bytes that the lagging readers of one directory keep in the page cache.</summary>
+    /// <summary>How much the lagging readers of one directory usually keep in the page cache. See <see cref="BacklogLimit"/>.</summary>
     internal long BacklogBytes { get; init; } = 1L << 30;
 
     /// <summary>The most bytes that a new batch may have, and to which a look-up or compaction decompresses one.</summary>

@@ -78,6 +78,41 @@ public sealed class BacklogCacheTests : IDisposable
     }
 
     [Fact]
+    public void A_second_reader_just_beyond_the_limit_soon_shares_the_loads_of_the_first()
+    {
+        CatchUpInPairs(distanceBytes: LimitBytes + (MiB / 2));
+
+        Assert.InRange(_diskReads.Count * BatchBytes, BacklogBytes, BacklogBytes + (2 * MiB));
+        Assert.InRange(CountCachedBacklogBytes(), LimitBytes, 2 * LimitBytes);
+    }
+
+    [Fact]
+    public void A_second_reader_far_beyond_the_limit_does_not_raise_it()
+    {
+        CatchUpInPairs(distanceBytes: 3 * LimitBytes, secondReadsBytes: 2 * MiB);
+
+        Assert.InRange(CountCachedBacklogBytes(), MiB, LimitBytes);
+    }
+
+    [Fact]
+    public void The_limit_at_most_doubles_and_shrinks_again_when_nobody_needs_what_was_dropped()
+    {
+        var limit = new BacklogLimit(LimitBytes);
+        LeasedFile file = _fixture.Log.State.Segments.Active.Log;
+        for (int piece = 0; piece < 100; piece++)
+        {
+            limit.OnDropped(file, piece);
+            limit.OnLoaded(file, piece);
+        }
+
+        Assert.Equal(2 * LimitBytes, limit.Bytes);
+
+        for (int piece = 100; piece < 1000; piece++) limit.OnLoaded(file, piece);
+
+        Assert.Equal(LimitBytes, limit.Bytes);
+    }
+
+    [Fact]
     public void Records_that_replace_a_truncated_backlog_need_no_load()
     {
         Fetch(0, MiB);
@@ -110,6 +145,17 @@ public sealed class BacklogCacheTests : IDisposable
     {
         _file.Dispose();
         _fixture.Dispose();
+    }
+
+    /// <summary>Lets a second reader begin when the first is so far ahead. From then on, the two take turns.</summary>
+    private void CatchUpInPairs(int distanceBytes, int secondReadsBytes = BacklogBytes)
+    {
+        long first = 0;
+        while (first * BatchBytes < distanceBytes) first = Fetch(first, BacklogPages.PieceBytes);
+        for (long second = 0; second * BatchBytes < secondReadsBytes; second = Fetch(second, BacklogPages.PieceBytes))
+        {
+            if (first < Batches) first = Fetch(first, BacklogPages.PieceBytes);
+        }
     }
 
     /// <summary>Reads and sends records as a fetch does. Returns the next offset.</summary>
