@@ -19,10 +19,12 @@ internal sealed class ScheduleBatch(in RecordBatchSettings settings) : IDisposab
     /// <param name="dueMs">When the record was due.</param>
     /// <param name="timeMs">The cluster's agreed time.</param>
     /// <param name="beforeMaxMs">The target's <c>message.timestamp.before.max.ms</c>. Half of it is left for the way to the target.</param>
-    public static long TimestampOf(long dueMs, long timeMs, long beforeMaxMs)
+    /// <param name="afterMaxMs">Its <c>message.timestamp.after.max.ms</c>. Clocks can go back after a delivery has begun.</param>
+    public static long TimestampOf(long dueMs, long timeMs, long beforeMaxMs, long afterMaxMs)
     {
-        bool isRecent = dueMs <= timeMs && timeMs - dueMs <= Math.Min(MaxTimestampAgeMs, beforeMaxMs / 2);
-        return isRecent ? dueMs : timeMs;
+        bool isTooOld = timeMs - dueMs > Math.Min(MaxTimestampAgeMs, beforeMaxMs / 2);
+        bool isTooFarAhead = dueMs - timeMs > afterMaxMs / 2;
+        return isTooOld || isTooFarAhead ? timeMs : dueMs;
     }
 
     /// <summary>Adds a record for the target, without the headers of scheduling.</summary>

@@ -120,7 +120,7 @@ internal sealed class ScheduleCycle
         List<ScheduleNote> notes = [];
         if (unfinished is not null)
         {
-            if (Finish(unfinished, target, replay, currentTimeMs) is not { } end) return;
+            if (Finish(unfinished, target, replay) is not { } end) return;
             notes.Add(end);
         }
 
@@ -134,7 +134,7 @@ internal sealed class ScheduleCycle
     }
 
     /// <summary>Sends the unfinished delivery, or returns the note that ends it.</summary>
-    private ScheduleNote? Finish(Delivery delivery, ScheduleTarget? target, ScheduleReplay replay, long timeMs)
+    private ScheduleNote? Finish(Delivery delivery, ScheduleTarget? target, ScheduleReplay replay)
     {
         if (replay.Sender.FindEnd(delivery) is { } end)
         {
@@ -151,7 +151,7 @@ internal sealed class ScheduleCycle
         }
 
         if (target is null) Pause(_found.Obstacle);
-        else if (replay.Sender.Send(delivery, target, timeMs) is var error and not ErrorCode.None) Pause(ScheduleObstacle.OfRead(error));
+        else if (replay.Sender.Send(delivery, target) is var error and not ErrorCode.None) Pause(ScheduleObstacle.OfRead(error));
         return null;
     }
 

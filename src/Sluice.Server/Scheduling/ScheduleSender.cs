@@ -85,10 +85,10 @@ internal sealed class ScheduleSender(
     }
 
     /// <summary>Sends the unfinished delivery. Only its timestamps can differ from one attempt to the next.</summary>
-    public ErrorCode Send(Delivery delivery, ScheduleTarget target, long timeMs)
+    public ErrorCode Send(Delivery delivery, ScheduleTarget target)
     {
         Check.That(!IsWaiting && delivery.TargetId == target.TopicId);
-        if (Build(delivery, target, timeMs, out byte[] batch) is var readError and not ErrorCode.None) return readError;
+        if (Build(delivery, target, out byte[] batch) is var readError and not ErrorCode.None) return readError;
 
         // Only a delivery under this replay's own producer id can't have been sent by another leader.
         _mayBeStored = delivery.ProducerId != _producerId || _lastSentNote == delivery.NoteOffset;
@@ -145,7 +145,7 @@ internal sealed class ScheduleSender(
         }));
     }
 
-    private ErrorCode Build(Delivery delivery, ScheduleTarget target, long timeMs, out byte[] bytes)
+    private ErrorCode Build(Delivery delivery, ScheduleTarget target, out byte[] bytes)
     {
         bytes = [];
         long plainBytes = 0;
@@ -157,6 +157,9 @@ internal sealed class ScheduleSender(
             plainBytes += stored.Length;
         }
 
+        // The time of delivery follows this node's clock when that jumps back, and the target's retention could delete such records unread.
+        long timeMs = services.Node.Standing.AgreedTimeMs(lane.Now, lane.NowMs);
+        (long beforeMaxMs, long afterMaxMs) = (target.Settings.TimestampBeforeMaxMs, target.Settings.TimestampAfterMaxMs);
         using var batch = new ScheduleBatch(new RecordBatchSettings
         {
             ProducerId = delivery.ProducerId,
@@ -169,7 +172,7 @@ internal sealed class ScheduleSender(
             Check.That(records.Read(location, out ReadOnlySpan<byte> stored) == ErrorCode.None);
             RecordReader record = ReadAhead.Open(stored);
             long dueMs = ScheduleHeaders.Read(in record, state.DelayMs).DueMs;
-            batch.AddDelivered(in record, ScheduleBatch.TimestampOf(dueMs, timeMs, target.Settings.TimestampBeforeMaxMs));
+            batch.AddDelivered(in record, ScheduleBatch.TimestampOf(dueMs, timeMs, beforeMaxMs, afterMaxMs));
         }
 
         bytes = batch.Build();

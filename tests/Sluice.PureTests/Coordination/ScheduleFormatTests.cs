@@ -68,10 +68,13 @@ public sealed class ScheduleFormatTests
     [InlineData(60_000, long.MaxValue, true)]
     [InlineData(60_001, long.MaxValue, false)]
     [InlineData(6_000, 10_000, false)]
-    [InlineData(-1, long.MaxValue, false)]
+    [InlineData(-1_800_000, long.MaxValue, true)]
+    [InlineData(-1_800_001, long.MaxValue, false)]
     public void A_delivered_record_has_its_due_time_unless_the_target_could_delete_or_refuse_it(
         long lateMs, long beforeMaxMs, bool keepsIt) =>
-        Assert.Equal(keepsIt ? Year2030 : Year2030 + lateMs, ScheduleBatch.TimestampOf(Year2030, Year2030 + lateMs, beforeMaxMs));
+        Assert.Equal(
+            keepsIt ? Year2030 : Year2030 + lateMs,
+            ScheduleBatch.TimestampOf(Year2030, Year2030 + lateMs, beforeMaxMs, afterMaxMs: 3_600_000));
 
     [Fact]
     public void Notes_and_copy_marks_keep_their_stored_format()

@@ -27,6 +27,7 @@ internal sealed class DeliveryJudge(ClusterWorld world, SchedulePlan plan, Agree
         }
 
         long earliestMs = FindEarliest(record);
+        CheckTimestamp(record, delivered.TimestampMs, earliestMs);
         if (record.AppendedMs < earliestMs)
             throw new ViolationException("delivered-early", $"{record} was appended {earliestMs - record.AppendedMs} ms early");
         if (record.RevokedBy?.StableMs < earliestMs)
@@ -47,9 +48,15 @@ internal sealed class DeliveryJudge(ClusterWorld world, SchedulePlan plan, Agree
             && delivered.Headers.Select(Describe).SequenceEqual(record.UserHeaders.Select(Describe));
         if (!isIntact)
             throw new ViolationException("delivered-changed", $"{record} has {string.Join(' ', delivered.Headers.Select(Describe))}");
-        long lateMs = delivered.TimestampMs - record.DueMs;
-        if (lateMs is not (0 or >= LatestOwnTimestampMs))
-            throw new ViolationException("wrong-timestamp", $"{record} has the timestamp {delivered.TimestampMs}");
+    }
+
+    /// <summary>The timestamp may be before the due time only if the agreed time has gone back since the delivery began.</summary>
+    private void CheckTimestamp(SentRecord record, long timestampMs, long earliestMs)
+    {
+        long lateMs = timestampMs - record.DueMs;
+        bool mayHaveGoneBack = world.Cluster.Size == 1 || earliestMs < record.DueMs;
+        if (lateMs is 0 or >= LatestOwnTimestampMs || (lateMs < 0 && mayHaveGoneBack)) return;
+        throw new ViolationException("wrong-timestamp", $"{record} has the timestamp {timestampMs}");
     }
 
     private static bool AreEqual(byte[]? first, byte[]? second) => first is null == second is null && first.AsSpan().SequenceEqual(second);
