@@ -30,7 +30,7 @@ pick() { tr ' ' '\n' <<<"${*:2}" | shuf -n "$1" | paste -s -d ,; }
 list_rounds() {
   local kind faults=(split rejected silent broker-port-{in,out} mtu client-port link lossy flapping {data,only,slow}-disk)
   faults+=(fsync clock kill no-quorum new-node)
-  for kind in simulate quorum voters cluster repair transactions shares tiering relay balancing restores sick zones; do
+  for kind in simulate quorum voters cluster repair transactions shares scheduler tiering relay balancing restores sick zones; do
     if [[ " $hour " == *" $kind "* ]]; then
       echo "background $kind --cpu-seconds 3600 --seconds 86400 --failures 10"
     else
@@ -49,6 +49,7 @@ beside streams-app --faults $(n 13) --session-timeout 6000 --port 30500
 beside streams-memory --megabytes $(n 300)
 beside exactly-once --records $(n 8)0000 --port 30600
 beside queue --faults $(n 8) --port 30700
+beside schedules --faults $(n 6) --port 31100
 beside mirror --records $(n 10)0000 --rounds $(n 1) --nodes 1 --port 30800
 beside capacity --on sluice --seconds $(n 10) --port 30900
 beside uploads --kills $(n 3) --on $(pick 1 folder s3 azure seaweed)

@@ -30,6 +30,7 @@ internal static class Program
         "power" => new Power.PowerCampaign(campaign).RunAsync(),
         "queue" => Queues.QueueCampaign.RunAsync(campaign),
         "scale" => Task.Run(() => Scale.ScaleCampaign.Run(campaign)),
+        "schedules" => Schedules.ScheduleRun.RunAsync(campaign),
         "streams-app" => StreamsApp.ShopCampaign.RunAsync(campaign),
         "streams-memory" => StreamsApp.BacklogRun.RunAsync(campaign),
         "upgrade" => new RollingUpgrade(campaign).RunAsync(),
