@@ -39,6 +39,12 @@ internal sealed class RecordCopier(
 
     public long CopiedRecords { get; private set; }
 
+    /// <summary>The bookkeeping records of a schedule topic refer to offsets, which the copy would change.</summary>
+    public static RestoreException RefuseSchedule(string name) => new(
+        RestoreFailure.NameTaken,
+        $"The new topic \"{name}\" is a schedule topic. Its pending records can't be moved into the old topic, but each of the two topics "
+        + "can deliver its own.");
+
     public ValueTask DisposeAsync() => _producer.DisposeAsync();
 
     /// <summary>Fences earlier copiers, and finds out how far they have come.</summary>
@@ -110,6 +116,9 @@ internal sealed class RecordCopier(
 
     private ProducerRecord<byte[]?, byte[]?> CopyOf(RawRecord record, int partition)
     {
+        // The settings of a paused schedule topic may not show what the topic is.
+        if (record.Headers.Any(static header => header.Key is "sluice-schedule-note" or "sluice-schedule-copy"))
+            throw RefuseSchedule(source.Name);
         long timeMs = Math.Min(record.Timestamp.UnixMilliseconds, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
         return new(staged.Name, record.Key, record.Value)
         {

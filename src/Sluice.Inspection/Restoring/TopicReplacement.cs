@@ -1,3 +1,4 @@
+using Sluice.Inspection.Scheduling;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Keeping;
 
@@ -84,6 +85,9 @@ internal sealed class TopicReplacement(
             string problem = $"The restore of another topic \"{name}\", with the id {other.Id}, must be finished first.";
             throw new RestoreException(RestoreFailure.OtherRestoreUnfinished, problem);
         }
+
+        if (await ScheduleRole.ReadAsync(calls.Admin, name, calls.Cancellation) is { IsSchedule: true })
+            throw RecordCopier.RefuseSchedule(name);
 
         // The controller refuses this request if the new topic is protected. The request also ends the hold of a killed attempt.
         await calls.SetHoldAsync(newTopic.Id, HoldScope.None, RenewedHold.NoToken);

@@ -1,3 +1,4 @@
+using Sluice.Inspection.Scheduling;
 using Sluice.Inspection.Waiting;
 using Sluice.Metadata.Keeping;
 
@@ -51,6 +52,8 @@ internal sealed class TopicRestorer(KafkaClient client, TimeProvider time, Actio
                 : failure.Message),
         };
         await retries.RetryAsync(() => AttemptAsync(calls, topic, name, acceptLoss), IsRetriable, cancellation);
+        if (await ScheduleRole.ReadAsync(client.Admin, name, cancellation) is { Target: { } target })
+            report($"\"{name}\" is a schedule topic, and delivers its pending records to \"{target}\" again.");
         return _result;
     }
 

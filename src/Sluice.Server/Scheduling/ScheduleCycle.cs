@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Coordination.Scheduling;
+using Sluice.Metadata.Keeping;
 using Sluice.Protocol;
 using Sluice.Server.Replicas;
 
@@ -174,6 +175,9 @@ internal sealed class ScheduleCycle
 
         bool hasNewSettings = !ReferenceEquals(view.Image.Configs, _found.View?.Image.Configs);
         (ScheduleTarget? target, ScheduleObstacle? obstacle) = name is null ? default : ScheduleTarget.Find(view, name, Index);
+
+        // A restore is still appending the records of the topic that this one replaces, and some of those may be cancellations.
+        if (KeepingRules.IsStaging(_log.Partition.Name.Topic)) (target, obstacle) = (null, ScheduleObstacle.BeingRestored);
         if (hasNewSettings || target?.TopicId != _found.Target?.TopicId) replay.Sender.ReleaseHeld();
         _found = (view, name, target, obstacle);
         return target;

@@ -14,6 +14,9 @@ internal sealed record ScheduleObstacle(string Cause, string Remedy)
     public static ScheduleObstacle NoProducerId { get; } = new(
         "The controller has not allocated a producer id.", "Check that the controllers have a quorum.");
 
+    public static ScheduleObstacle BeingRestored { get; } = new(
+        "The restore of the schedule topic has not finished.", "If the restore was interrupted, restore the topic again.");
+
     public static ScheduleObstacle OfRead(ErrorCode error) => new(
         $"The schedule topic's log can't be read ({error.KafkaName()}).", "Check the broker's disks and its log for corruption.");
 

@@ -30,7 +30,10 @@ public sealed class ExchangeTests : IDisposable
         {
             using var connection = new RawConnection(bootstrap);
             Assert.Equal(0, connection.Create("shared", 4, ("segment.bytes", "1048576"), ("retention.ms", "-1")));
-            Assert.Equal(0, connection.Create("later", 1, ("retention.ms", "-1")));
+            Assert.Equal(0, connection.Create("due", 1));
+
+            // Kafka ignores the settings of this schedule topic, and must keep its records, which are due in ten years.
+            Assert.Equal(0, connection.Create("later", 1, ("sluice.schedule.target", "due"), ("sluice.schedule.delay.ms", "315360000000")));
             Assert.Equal(0, connection.Create("gone", 2));
             foreach (NumberedProducer producer in producers) producer.SendUpTo(connection, 4_000);
             Assert.Equal(0, connection.DeleteRecords("shared", 3, 1_234));

@@ -4,6 +4,7 @@ using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection;
+using Sluice.Inspection.Scheduling;
 
 namespace Sluice.Cli.Commands.Topics;
 
@@ -63,6 +64,8 @@ internal sealed class TopicTrim : FriendlyCommand
         if (!topic.IsInternal && await client.Admin.FindCleanupPolicyAsync(topic.Name) == "compact")
             throw new CommandFailedException("A topic that is only compacted can't be trimmed.\nAdd delete to its cleanup.policy first.");
         new DryRunRights(run, client.Admin).Check(AclOperation.Delete, topic);
+        if (await ScheduleRole.ReadAsync(client.Admin, topic.Name) is { IsSchedule: true })
+            run.Warn($"\"{topic.Name}\" is a schedule topic. The pending records among the deleted ones will never be delivered.");
         if (run.IsDryRun) return run.Finish($"Would delete {Describe(cuts.Keys)}.");
         run.Confirm($"This deletes {Describe(cuts.Keys)}. It cannot be undone.", topic.Name);
 

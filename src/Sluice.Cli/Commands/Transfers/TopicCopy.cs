@@ -64,6 +64,7 @@ internal sealed class TopicCopy : FriendlyCommand
         TopicDescription source = await reader.Admin.FindTopicAsync(run.Get(_sourceName));
         ReadingPlan plan = await choice.PlanAsync(reader, source);
         run.Advice.Target = to;
+        await ScheduleChecks.CheckCopyAsync(run, reader.Admin, source.Name, writer.Admin, run.Get(_targetName) ?? source.Name);
         var targets = new CopyTarget(run, reader.Admin, writer.Admin, _target);
         TopicDescription target = await targets.FindAsync(source, run.Get(_targetName) ?? source.Name, plan);
         using var schemas = new TargetSchemas(run, to, writer.Admin, target.Name);

@@ -76,6 +76,7 @@ internal sealed class TopicExport : FriendlyCommand
         await using KafkaClient client = await SourceOptions.ChooseCluster(run).ConnectAsync<ConsumerConfig>(run.Terminal);
         TopicDescription topic = await client.Admin.FindTopicAsync(run.Get(_topic));
         ReadingPlan plan = await choice.PlanAsync(client, topic);
+        await ScheduleChecks.CheckExportAsync(run, client.Admin, topic.Name);
         using ExportFile? file = path is null ? null : new ExportFile(path, run.Get(_overwrite));
         var output = new OutputBuffer(file?.Stream ?? run.Terminal.RawOut);
         await using var registry = new ChosenRegistry(run);
