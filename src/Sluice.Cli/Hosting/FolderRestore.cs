@@ -35,6 +35,7 @@ internal sealed class FolderRestore
         {
             Racks = _nodes.ToDictionary(static node => node.Id, static node => node.Rack),
             Administrator = admin,
+            PausesSchedules = restore.PausesSchedules,
             Variant = $"{places} {restore.KeepsOldRecords} {attempt} {Convert.ToHexString(admin?.StoredKey ?? [])}",
         };
         ClusterId = ClusterLineage.Derive(folderId, Plan.DeriveId(Uuid.Zero));

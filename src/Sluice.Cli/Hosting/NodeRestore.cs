@@ -16,6 +16,9 @@ internal sealed record NodeRestore(BackupFolder Backups, Manifest Manifest, Brok
 {
     public bool KeepsOldRecords { get; init; }
 
+    /// <inheritdoc cref="RestorePlan.PausesSchedules"/>
+    public bool PausesSchedules { get; init; }
+
     /// <summary>True if all nodes get their settings from one source, so that a controller's are those of the brokers.</summary>
     public bool SharesSettings { get; init; }
 
@@ -92,7 +95,17 @@ internal sealed record NodeRestore(BackupFolder Backups, Manifest Manifest, Brok
         DevelopmentStorage.CreateFormatter(Settings).Format(request, TextWriter.Null);
         work.Clear();
         foreach (string warning in settings.ListWarnings(plan.TopicsWithRecords, KeepsOldRecords)) Terminal.Warn(warning);
+        if (DescribeSchedules(plan) is { } schedules) Terminal.Warn(schedules);
         return replicas;
+    }
+
+    private static string? DescribeSchedules(RestorePlan plan)
+    {
+        if (plan.Schedules.Select(static one => $"{one.Topic} (to {one.Target})").ToArray() is not [_, ..] names) return null;
+        return plan.PausesSchedules
+            ? $"These schedule topics are paused: {string.Join(", ", names)}.\nTo start a delivery, set the topic's sluice.schedule.target."
+            : $"These schedule topics deliver as soon as the cluster runs: {string.Join(", ", names)}.\n"
+                + "That includes the records that the old cluster has delivered or cancelled since the backup.";
     }
 
     private RestoreMarks CreateMarks() => new(Settings.Disk.AllDirs, Settings.Disk.MetadataLogDir);

@@ -119,6 +119,33 @@ public sealed class BackupCommandTests : IAsyncLifetime
         Assert.NotEqual(ConfigOrigin.Default, found["retention.ms"].Origin);
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task Pending_records_survive_a_backup_that_follows_a_trim_and_are_delivered_unless_they_are_paused(bool pauses)
+    {
+        DateTimeOffset dueAt = _cluster.Time.GetUtcNow().AddMinutes(8);
+        await _cluster.CreateScheduleAsync();
+        await _cluster.ScheduleAsync("yz", dueAt);
+        await CreateAsync("");
+        await _cluster.CancelAsync("y");
+        await _cluster.ScheduleAsync("abcdefgh", _cluster.Time.GetUtcNow());
+        await _cluster.ReadDeliveredAsync(default);
+        await _cluster.AdvanceUntilTrimmedAsync();
+        await CreateAsync("");
+        string[] flags = pauses ? ["--standalone", "--pause-schedules"] : ["--standalone"];
+
+        ProgramResult result = Run("restore", [TestClusterFiles.WriteSettings(_directory), .. flags]);
+
+        Assert.Contains(pauses ? "are paused: later (to orders)" : "deliver as soon as", result.Error, StringComparison.Ordinal);
+        await using TestCluster restored = await TestClusterFiles.StartFromAsync(PathOf("data"));
+        if (pauses)
+        {
+            Assert.Equal("abcdefghshoes", await restored.ReadDeliveredAsync(dueAt));
+            await restored.SetTargetAsync("orders");
+        }
+        Assert.Equal("abcdefghshoesz", await restored.ReadDeliveredAsync(dueAt));
+    }
+
     private static void Configure(TestClusterOptions options)
     {
         options.Topic("orders").UseTcp = true;

@@ -24,6 +24,11 @@ internal sealed class BackupRestore : FriendlyCommand
     private readonly Option<bool> _keepsRecords = new("--keep-old-records") { Description = "Sets retention.ms=-1 for all topics." };
     private readonly Option<bool> _isLate = new("--late") { Description = "Other restored nodes already use the tiered storage." };
 
+    private readonly Option<bool> _pausesSchedules = new("--pause-schedules")
+    {
+        Description = "Schedule topics keep their pending records, and deliver none until you set their targets again.",
+    };
+
     private readonly Option<int?> _attempt = new("--attempt")
     {
         HelpName = "N", Description = "2, 3 and so on if this backup was restored before. The cluster then rejects the earlier nodes.",
@@ -34,6 +39,7 @@ internal sealed class BackupRestore : FriendlyCommand
         _place = new BackupPlace(this);
         Add(_file);
         foreach (Option one in (Option[])[_backup, _time, _brokers, _clusterId, _keepsRecords, _standalone, _controllers, _joins]) Add(one);
+        Add(_pausesSchedules);
         Add(_isLate);
         Add(_attempt);
         Examples =
@@ -56,7 +62,11 @@ internal sealed class BackupRestore : FriendlyCommand
             throw CommandFailedException.Usage($"--cluster-id needs --backup, so that all nodes get the same, such as {manifest.Name}.");
         string file = SettingsLoader.FindFile(run.Get(_file));
         BrokerSettings settings = SettingsLoader.LoadFile(file, [], run.Terminal);
-        var restore = new NodeRestore(backups, manifest, settings, run.Terminal) { KeepsOldRecords = run.Get(_keepsRecords) };
+        var restore = new NodeRestore(backups, manifest, settings, run.Terminal)
+        {
+            KeepsOldRecords = run.Get(_keepsRecords),
+            PausesSchedules = run.Get(_pausesSchedules),
+        };
         if (NodeFolder.Around(file) is not { } folder) return RestoreWithFlags(run, restore, brokers);
 
         // Scripts for release 0.3.0 name the file in the folder, and give flags to all controllers of a dynamic quorum.
@@ -112,7 +122,11 @@ internal sealed class BackupRestore : FriendlyCommand
     private int RestoreWithFlags(CommandRun run, NodeRestore restore, int[] brokers)
     {
         int attempt = run.Get(_attempt) ?? 1, id = restore.Settings.NodeId;
-        var plan = new RestorePlan(restore.Backups, restore.Manifest, brokers) { Variant = attempt == 1 ? null : $"{attempt}" };
+        var plan = new RestorePlan(restore.Backups, restore.Manifest, brokers)
+        {
+            PausesSchedules = restore.PausesSchedules,
+            Variant = attempt == 1 ? null : $"{attempt}",
+        };
         if (restore.IsBroker != plan.Brokers.Contains(id))
         {
             throw CommandFailedException.Usage($"Node {id} is {(restore.IsBroker ? "a" : "no")} broker, but the partitions "

@@ -1,4 +1,5 @@
 using Sluice.Inspection;
+using Sluice.Inspection.Scheduling;
 using Sluice.Inspection.Waiting;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Snapshots;
@@ -22,6 +23,7 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
 
     private readonly Polling _retries = new(time, TimeSpan.FromMilliseconds(500)) { MaxInterval = TimeSpan.FromSeconds(1) };
     private readonly Polling _commits = new(time, TimeSpan.FromMilliseconds(10)) { Timeout = TimeSpan.FromMinutes(1) };
+    private readonly HashSet<string> _schedules = [];
     private long? _firstPassEndedAt;
     private int _failures;
     private int _cuts;
@@ -67,12 +69,15 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
         _firstPassEndedAt ??= time.GetTimestamp();
         while (true)
         {
-            await logs.CatchUpAsync(await metadata.ReadAsync());
+            MetadataImage before = await metadata.ReadAsync();
+            NoteSchedules(before);
+            await logs.CatchUpAsync(before);
             (TransactionCut cut, DateTimeOffset cutAt) = await CutAsync((int)Math.Min(Math.Pow(8, _cuts), MaxSamples), roles);
 
             // The metadata is read last, so that it covers all producer ids and leader epochs in the logs.
             MetadataImage image = await metadata.ReadAsync();
             string? inconsistency = cut.ChooseSamples(logs.All);
+            if (NoteSchedules(image)) inconsistency = "a topic was becoming a schedule topic, and its last deliveries may be missing";
             if (!logs.Covers(image)) inconsistency = "partitions were being created, and are saved as empty";
             _cuts++;
             bool mayCutAgain = _cuts < MinCuts || time.GetElapsedTime(_firstPassEndedAt.Value) < CutTimeout;
@@ -102,7 +107,7 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
             samples.Add(await SampleAsync(ids, samples[^1].After, transactional));
 
         await WaitForCommitMarkersAsync(ids, samples[^1]);
-        Dictionary<TopicPartition, long> ends = await logs.ListOffsetsAsync(logs.All, OffsetSpec.Latest);
+        Dictionary<TopicPartition, long> ends = await ListEndsAsync();
 
         // The schemas end last. Otherwise a saved record could have an id that the restored registry lacks.
         foreach (LogCopy schemas in logs.All.Where(log => roles.HoldsSchemas(log.Partition.Topic)))
@@ -110,6 +115,29 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
         DateTimeOffset cutAt = time.GetUtcNow();
         await logs.CopyAsync(ends);
         return (new TransactionCut(samples), cutAt);
+    }
+
+    /// <summary>Returns true if the image has a further schedule topic. A paused one may still finish its last delivery.</summary>
+    private bool NoteSchedules(MetadataImage image)
+    {
+        int known = _schedules.Count;
+        _schedules.UnionWith(
+            image.Topics.ByName.Keys.Where(topic => ScheduleRole.Of(image.Configs.Of(ConfigResource.Topic(topic))).IsSchedule));
+        return _schedules.Count > known;
+    }
+
+    /// <summary>
+    /// The schedule topics end first. Otherwise the backup could have the note that a record was delivered, but not the delivered record.
+    /// Their starts were read even earlier, so the backup also has each pending record that was moved from before a start to the end.
+    /// </summary>
+    private async Task<Dictionary<TopicPartition, long>> ListEndsAsync()
+    {
+        Dictionary<TopicPartition, long> ends = [];
+        foreach (var some in logs.All.GroupBy(log => _schedules.Contains(log.Partition.Topic)).OrderByDescending(static some => some.Key))
+        {
+            foreach ((TopicPartition partition, long end) in await logs.ListOffsetsAsync(some, OffsetSpec.Latest)) ends[partition] = end;
+        }
+        return ends;
     }
 
     /// <summary>Waits until each transaction that was committing at the sample has its markers in all of its partitions.</summary>

@@ -6,6 +6,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Placement;
 using Sluice.Metadata.Records;
+using Sluice.Metadata.Scheduling;
 using Sluice.Metadata.Snapshots;
 using Sluice.Protocol.Messages;
 
@@ -49,6 +50,9 @@ internal sealed class RestorePlan
     /// <summary>A credential that replaces all those that its user has in the backup, or null.</summary>
     public UserScramCredentialRecord? Administrator { get; init; }
 
+    /// <summary>True if the schedule topics begin without their targets, so that they keep their pending records.</summary>
+    public bool PausesSchedules { get; init; }
+
     /// <summary>All else on which the nodes must agree, besides the backup and the brokers. It changes all ids.</summary>
     public string? Variant { get; init; }
 
@@ -61,6 +65,13 @@ internal sealed class RestorePlan
         from topic in Topics
         where Enumerable.Range(0, topic.Partitions.Length).Any(partition => FindLog(topic, partition) is { Chunks.Count: > 0 })
         select topic.Name;
+
+    /// <summary>The schedule topics that were delivering at the time of the backup, each with its target.</summary>
+    public IEnumerable<(string Topic, string Target)> Schedules =>
+        from topic in Topics
+        let target = ScheduleSettings.TargetOf(Configs.Of(ConfigResource.Topic(topic.Name)))
+        where target is not null
+        select (topic.Name, target);
 
     /// <summary>The settings in the backup's metadata.</summary>
     public ConfigsImage Configs => _image.Configs;
@@ -77,7 +88,7 @@ internal sealed class RestorePlan
     /// <summary>Topics get new ids, so that neither clients nor later backups take the new logs for the old ones.</summary>
     public Uuid DeriveId(Uuid old)
     {
-        Uuid hash = Uuid.Read(SHA256.HashData(Encoding.UTF8.GetBytes($"{_seed} {old}{Variant}")));
+        Uuid hash = Uuid.Read(SHA256.HashData(Encoding.UTF8.GetBytes($"{_seed} {old}{Variant}{(PausesSchedules ? " paused" : "")}")));
         return hash with { High = hash.High >> 1 }; // As text, it must not begin with a hyphen.
     }
 
@@ -125,6 +136,9 @@ internal sealed class RestorePlan
         records.AddRange(ImageWriter.Write(_image).Where(IsKept));
         if (Administrator is not null) records.Add(MetadataRecord.V0(Administrator));
         if (keepsOldRecords) records.AddRange(Topics.Where(static topic => !TopicNames.IsInternal(topic.Name)).Select(EndRetention));
+
+        // Unlike a missing target, an empty one still tells the mirror and other tools that the topic has pending records.
+        if (PausesSchedules) records.AddRange(Schedules.Select(static one => CreateSetting(one.Topic, ScheduleSettings.Target, "")));
         records.Add(MetadataRecord.V0(
             new ProducerIdsRecord { BrokerId = -1, NextProducerId = _image.ProducerIds.NextProducerId + SkippedProducerIds }));
         return SnapshotFormat.Write(new SnapshotContent(0, null, records), 0, 0).Sum(static batch => batch.LongLength) <= MaxMetadataBytes
@@ -132,12 +146,14 @@ internal sealed class RestorePlan
             : throw new CommandFailedException("The backup has more partitions, settings and ACLs than a new cluster can begin with.");
     }
 
-    private static MetadataRecord EndRetention(TopicImage topic) => MetadataRecord.V0(new ConfigRecord
+    private static MetadataRecord EndRetention(TopicImage topic) => CreateSetting(topic.Name, "retention.ms", "-1");
+
+    private static MetadataRecord CreateSetting(string topic, string name, string value) => MetadataRecord.V0(new ConfigRecord
     {
         ResourceType = (sbyte)ConfigResourceType.Topic,
-        ResourceName = topic.Name,
-        Name = "retention.ms",
-        Value = "-1",
+        ResourceName = topic,
+        Name = name,
+        Value = value,
     });
 
     private bool HasSavedBrokers() => Brokers.SequenceEqual(_image.Cluster.Brokers.Keys)

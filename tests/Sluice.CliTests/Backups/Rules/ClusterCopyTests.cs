@@ -54,6 +54,22 @@ public sealed class ClusterCopyTests
     }
 
     [Fact]
+    public async Task No_delivery_is_saved_as_done_without_the_delivered_record()
+    {
+        using var cluster = new PlayedCluster("");
+        cluster.AddSchedule();
+        cluster.OnListingSchedule = () =>
+        {
+            cluster.Logs[0].Append(TextLog.Batch("a", new()));
+            cluster.Schedule.Append(TextLog.Batch("n", new()));
+        };
+
+        Manifest backup = await cluster.BackUpAsync();
+
+        Assert.Equal([0, cluster.Logs[0].End, cluster.Schedule.End], backup.Logs.Select(log => log.End));
+    }
+
+    [Fact]
     public async Task A_partition_that_is_added_during_the_cut_is_saved_with_its_records()
     {
         using var cluster = new PlayedCluster("a");

@@ -13,6 +13,7 @@ namespace Sluice.CliTests.Backups.Rules;
 internal sealed class PlayedCluster : IDisposable
 {
     private const string Id = "played";
+    private const string ScheduleName = "t-later";
 
     private readonly FakeBroker _broker = new();
     private readonly KafkaClient _client;
@@ -25,7 +26,10 @@ internal sealed class PlayedCluster : IDisposable
         _broker.On<FetchRequest>(ApiKey.Fetch, request =>
             new FetchResponse { Responses = request.Topics.ConvertAll(Fetch), ThrottleTimeMs = ThrottleTimeMs });
         _broker.On<ListOffsetsRequest>(ApiKey.ListOffsets, request =>
-            new ListOffsetsResponse { Topics = [.. request.Topics.OrderBy(topic => topic.Name == "t").Select(ListOffsets)] });
+        {
+            var inOrder = request.Topics.OrderBy(topic => topic.Name, StringComparer.Ordinal);
+            return new ListOffsetsResponse { Topics = [.. inOrder.Select(ListOffsets)] };
+        });
         _broker.On<DescribeConfigsRequest>(ApiKey.DescribeConfigs, request => new DescribeConfigsResponse
         {
             Results = request.Resources.ConvertAll(one => new DescribeConfigsResponseResult
@@ -67,6 +71,9 @@ internal sealed class PlayedCluster : IDisposable
 
     public TextLog Schemas { get; } = new("");
 
+    /// <summary>The schedule topic of t, which exists once <see cref="AddSchedule"/> was called.</summary>
+    public TextLog Schedule { get; } = new("");
+
     public List<TextLog> Logs { get; } = [];
 
     /// <summary>The leader of t-0.</summary>
@@ -79,6 +86,9 @@ internal sealed class PlayedCluster : IDisposable
 
     /// <summary>Runs before the offsets of t are read, and after those of the schemas in the same request.</summary>
     public Action? OnListing { get; set; }
+
+    /// <summary>Runs before the offsets of the schedule topic are read, and after those of t in the same request.</summary>
+    public Action? OnListingSchedule { get; set; }
 
     /// <summary>Gets the offset and the response of each fetch.</summary>
     public Action<long, FetchResponsePartition>? OnFetched { get; set; }
@@ -104,6 +114,8 @@ internal sealed class PlayedCluster : IDisposable
         Logs.Add(new(log));
         _broker.Topics = [("t", Logs.Count), ("_schemas", 1)];
     }
+
+    public void AddSchedule() => _broker.Topics = [("t", Logs.Count), ("_schemas", 1), (ScheduleName, 1)];
 
     /// <summary>Makes one pass, and doesn't try again.</summary>
     public async Task CatchUpAsync() => await new LogCopies(_client, new(Files), null, Time).CatchUpAsync(await Metadata.ReadAsync());
@@ -134,6 +146,8 @@ internal sealed class PlayedCluster : IDisposable
         {
             Uuid id = FakeBroker.IdOf(index);
             yield return MetadataRecord.V0(new TopicRecord { Name = topic, TopicId = id });
+            var target = new ConfigRecord { ResourceType = 2, ResourceName = topic, Name = "sluice.schedule.target", Value = "t" };
+            if (topic == ScheduleName) yield return MetadataRecord.V0(target);
             for (int i = 0; i < partitions; i++)
             {
                 int leader = topic == "t" && i == 0 ? Leader : 1;
@@ -146,10 +160,11 @@ internal sealed class PlayedCluster : IDisposable
     private ListOffsetsResponseTopic ListOffsets(ListOffsetsRequestTopic topic)
     {
         if (topic.Name == "t") OnListing?.Invoke();
+        if (topic.Name == ScheduleName) OnListingSchedule?.Invoke();
         var response = new ListOffsetsResponseTopic { Name = topic.Name };
         foreach (ListOffsetsRequestPartition asked in topic.Partitions)
         {
-            TextLog log = topic.Name == "t" ? Logs[asked.PartitionIndex] : Schemas;
+            TextLog log = topic.Name switch { "t" => Logs[asked.PartitionIndex], ScheduleName => Schedule, _ => Schemas };
             response.Partitions.Add(new() { PartitionIndex = asked.PartitionIndex, Offset = asked.Timestamp == -1 ? log.End : log.Start });
         }
         return response;
@@ -160,7 +175,8 @@ internal sealed class PlayedCluster : IDisposable
         var response = new FetchResponseTopic { TopicId = topic.TopicId };
         foreach (FetchRequestPartition asked in topic.Partitions)
         {
-            TextLog log = topic.TopicId == FakeBroker.IdOf(0) ? Logs[asked.Partition] : Schemas;
+            TextLog other = topic.TopicId == FakeBroker.IdOf(1) ? Schemas : Schedule;
+            TextLog log = topic.TopicId == FakeBroker.IdOf(0) ? Logs[asked.Partition] : other;
             FetchResponsePartition fetched = log.Fetch(asked.FetchOffset, maxBatches: 1);
             fetched.PartitionIndex = asked.Partition;
             OnFetched?.Invoke(asked.FetchOffset, fetched);
