@@ -25,7 +25,7 @@ internal sealed record Area(string Name, string Project, string Files, params Te
     private const string KeepingFiles = "Keeping/(TopicHolds|PartitionRestore|KeepingRules)|Images/(KeptPartition|DeletedTieredTopics)";
 
     private const string MirrorFiles = "Engines/Mirroring/(TargetWriter|Record|PendingWrites|MirroredPartition|MirrorNotes|Batch"
-        + "|FetchedBatches|Offset|CopyState|SharedProducer|LogComparison|TailComparison|DivergenceSearch|Group"
+        + "|FetchedBatches|Offset|CopyState|SharedProducer|LogComparison|TailComparison|DivergenceSearch|Group|Schedule|FollowedStart"
         + @"|Mirror\.|MirrorSide|Throttling|TopicSurvey|TopicCreation|Settings|Rules/(SettingsPlan|SettingValues|TopicSettings)|AclCopy)";
 
     private const string BackupFiles = @"Engines/Backups/(BackupFolder|LogCopy\.|TransactionCut|OffsetReplay|ShareReplay|CompactedEnds"
@@ -88,7 +88,7 @@ internal sealed record Area(string Name, string Project, string Files, params Te
         new(
             "mirror", "Sluice.Cli", MirrorFiles,
             Cli("Mirroring.Rules"), Cli("Mirroring.TranslationTests"), Cli("Mirroring.MirrorUnderTrafficTests"),
-            Cli("Mirroring.HostedMirrorTests"), Cli("Mirroring.TargetRetentionTests")),
+            Cli("Mirroring.HostedMirrorTests"), Cli("Mirroring.TargetRetentionTests"), Cli("Mirroring.MirroredScheduleTests")),
         new("mirror", "Sluice.Cli", "Engines/Mirroring/Schema(ApiReading|Listing|Import)", Cli("Mirroring.RegistryApiTests")),
         new("backups", "Sluice.Cli", BackupFiles, Cli("Backups")),
         new(

@@ -87,6 +87,7 @@ internal sealed class MirrorCommand : FriendlyCommand
         {
             SourceRegistry = sourceRegistry,
             TargetRegistry = targetRegistry,
+            SourceCommands = run.Advice.Source?.Commands,
         };
         return await (run.IsDryRun ? new MirrorPreview(context, run, run.Format).RunAsync() : new Mirror(context).RunAsync());
     }

@@ -68,7 +68,9 @@ internal sealed class LogComparison(MirrorContext context, MirroredPartition log
     private void ReportUncopied(CopyState state)
     {
         long position = state.Map.Last.Source;
-        if (log.SourceStart > Math.Max(position, state.Start))
+
+        // A schedule topic deletes only what is delivered, cancelled or moved to its end.
+        if (log.SourceStart > Math.Max(position, state.Start) && !log.Topic.IsSchedule)
         {
             context.Report.Fail(
                 $"The source has deleted the offsets {position} to {log.SourceStart - 1} of {_partition} before their copy.",

@@ -16,6 +16,7 @@ internal sealed class Mirror(MirrorContext context)
 
     private readonly TopicSurvey _survey = new(context);
     private readonly GroupOffsetCopy _positions = new(context);
+    private readonly ScheduleHandover _handover = new(context);
     private readonly MirrorOptions _options = context.Options;
     private readonly MirrorReport _report = context.Report;
     private readonly TimeProvider _time = context.Time;
@@ -38,6 +39,7 @@ internal sealed class Mirror(MirrorContext context)
         if (context.Schemas is { IsWaiting: true, Topic: not null } schemas)
             _report.Warn($"The target may lack the newest schemas, because {schemas.Stores} is not available.");
         _report.ShowResult(_survey.Logs, context.Schemas);
+        _handover.ShowNextSteps();
         return _report.HasFailed ? ExitCode.PartlyDone : ExitCode.Ok;
     }
 
@@ -63,7 +65,7 @@ internal sealed class Mirror(MirrorContext context)
 
         // A note is valid only for its leader epoch. If the epoch has risen during the last writes, one more round saves the new one.
         bool mayEnd = _options.EndsWhenCaughtUp && _wasCaughtUp && isCaughtUp;
-        if (mayEnd && await CopyMetadataAsync()) return true;
+        if (mayEnd && await CopyMetadataAsync() && await _handover.IsSettledAsync(_survey.Logs)) return true;
 
         _wasCaughtUp = isCaughtUp;
         _report.ShowProgress(_survey.Logs, _options.Interval);
@@ -118,9 +120,13 @@ internal sealed class Mirror(MirrorContext context)
         return Task.WhenAll(byLeader.Select(ofLeader => new RecordCopy(context, [.. ofLeader], maxFetchBytes).RunAsync(interval, stop)));
     }
 
-    /// <summary>A log that starts above 0 begins with empty batches on the target, which are deleted here.</summary>
+    /// <summary>
+    /// A log that starts above 0 begins with empty batches on the target, which are deleted here. So are the records that a schedule topic
+    /// no longer needs.
+    /// </summary>
     private async Task SetStartsAsync()
     {
+        foreach (MirroredPartition log in _survey.Logs.Where(static log => log.IsVerified)) log.FollowStart();
         var logs = _survey.Logs.Where(static log => log.IsVerified && log.NeedsStart && log.State!.Map.Last.Target >= log.State.Start)
             .ToDictionary(static log => log.Partition);
         if (logs.Count == 0) return;
@@ -128,8 +134,10 @@ internal sealed class Mirror(MirrorContext context)
         foreach (var result in await context.Target.Admin.DeleteRecordsAsync(starts))
         {
             if (result.Error is not { IsRetriable: false } error) continue;
-            _report.Warn($"{result.Item} starts with unused offsets on the target.\n{error.Reason}");
-            logs[result.Item].IsStartRefused = true;
+            MirroredPartition log = logs[result.Item];
+            if (log.Topic.IsSchedule) _report.Fail(ScheduleSurvey.DescribeRefusedStart(log.Topic.Name, error), log.Topic.Name);
+            else _report.Warn($"{result.Item} starts with unused offsets on the target.\n{error.Reason}");
+            log.IsStartRefused = true;
         }
     }
 

@@ -1,3 +1,5 @@
+using Sluice.Inspection;
+
 namespace Sluice.Cli.Engines.Mirroring;
 
 /// <summary>What all parts of a mirror share.</summary>
@@ -16,6 +18,9 @@ internal sealed record MirrorContext(
 
     /// <summary>The same for the target.</summary>
     public SchemaApi? TargetRegistry { get; init; }
+
+    /// <summary>Makes a printed command name the source, or is null. All other commands in messages name the target.</summary>
+    public PrintedCommands? SourceCommands { get; init; }
 
     public SchemaCopy Schemas => field ??= new SchemaCopy(this);
 

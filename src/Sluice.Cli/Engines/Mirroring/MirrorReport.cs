@@ -37,6 +37,11 @@ internal sealed class MirrorReport(IReporter reporter, TimeProvider time)
 
     public void Warn(string text) => Warn(text, null);
 
+    public void Say(string text)
+    {
+        lock (_lock) reporter.Say(text);
+    }
+
     /// <inheritdoc cref="Warn(string, string)"/>
     public void Fail(string text, string? topic)
     {

@@ -10,6 +10,9 @@ internal sealed class MirroredPartition(TopicPartition partition, MirroredTopic 
 
     private long? _verifiedAt;
 
+    /// <summary>Only the copy of a schedule topic follows the log start of its source.</summary>
+    private FollowedStart? _followedStart;
+
     public TopicPartition Partition => partition;
 
     public MirroredTopic Topic => topic;
@@ -74,6 +77,27 @@ internal sealed class MirroredPartition(TopicPartition partition, MirroredTopic 
     public void ConfirmEnd(long targetEnd)
     {
         if (targetEnd != State!.Map.Last.Target) MarkUnverified();
+    }
+
+    /// <summary>Takes the bounds of a schedule topic's partition on the source. The end must have been read after the start.</summary>
+    public void OnScheduleBounds(long start, long end, bool endsWhenCaughtUp)
+    {
+        // A run that is to end must not chase each new start, but it needs the moved records if it has missed their originals.
+        long position = State!.Map.Last.Source;
+        if (endsWhenCaughtUp && _followedStart is not null && start <= position) return;
+        (_followedStart ??= new()).OnSeen(start, end, position);
+        if (endsWhenCaughtUp && _followedStart.AwaitedEnd > InitialSourceEnd) InitialSourceEnd = _followedStart.AwaitedEnd;
+    }
+
+    /// <summary>Makes a run that ends when it has caught up go on to the bounds that the next survey finds.</summary>
+    public void ForgetInitialBounds() => (InitialSourceEnd, _followedStart) = (null, null);
+
+    /// <summary>Raises <see cref="CopyState.Start"/> as far as the copied records allow.</summary>
+    public void FollowStart()
+    {
+        if (_followedStart is null) return;
+        _followedStart.OnCopied(State!.Map.Last.Source);
+        if (_followedStart.Allowed > State.Start) State = State with { Start = _followedStart.Allowed };
     }
 
     public void OnWritten(PartitionWrite write)

@@ -27,6 +27,12 @@ internal sealed class MirroredTopic(string name, MirrorReport report)
     /// <summary>Whether records may vanish from the middle of the log, on either side.</summary>
     public bool IsCompacted { get; set; }
 
+    /// <summary>Whether it is a schedule topic on either side, even a paused one.</summary>
+    public bool IsSchedule { get; set; }
+
+    /// <summary>The topic to which the source delivers the scheduled records, or null if the source delivers none.</summary>
+    public string? DeliversTo { get; set; }
+
     /// <summary>Whether the target sets the timestamps of produced records itself.</summary>
     public bool HasAppendTime { get; set; }
 

@@ -51,12 +51,14 @@ internal sealed class PassedIds
 
     private static void Collect(in RecordReader record, HashSet<SchemaId> ids)
     {
-        Note(record.Key);
-        Note(record.Value);
         for (RecordHeaderReader headers = record.Headers; headers.Read();)
         {
+            // The bookkeeping records of a schedule topic have no schema, but their binary values can look like ids.
+            if (headers.Key.SequenceEqual(Coordination.Scheduling.ScheduleHeaders.NoteName)) return;
             if (headers.Key.SequenceEqual("__key_schema_id"u8) || headers.Key.SequenceEqual("__value_schema_id"u8)) Note(headers.Value);
         }
+        Note(record.Key);
+        Note(record.Value);
 
         void Note(ReadOnlySpan<byte> field)
         {

@@ -46,8 +46,11 @@ internal sealed class SettingsCopy(MirrorContext context)
         topic.HasAppendTime = target.HasAppendTime;
         topic.MaxBatchBytes = target.ReadSize(TopicSettings.MaxBytes);
         topic.MaxJoinedBytes = Math.Min(source.LargestBatch, target.LargestBatch);
+        topic.IsSchedule |= source.Schedule.IsSchedule || target.Schedule.IsSchedule;
+        topic.DeliversTo = source.Schedule.Target;
         topic.IsDescribed = true;
-        if (!changes) return;
+        if (target.Schedule.Target is not null) topic.Stop(ScheduleSurvey.DescribeDeliveringTarget(topic.Name));
+        if (!changes || topic.IsStopped) return;
 
         TopicPartition first = new(topic.Name, 0);
         int sourceReplicas = context.Source.Find(first)?.Replicas.Count ?? int.MaxValue;

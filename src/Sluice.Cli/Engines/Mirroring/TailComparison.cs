@@ -45,7 +45,8 @@ internal sealed class TailComparison(MirrorContext context, MirroredPartition lo
 
     private void WarnIfUnproven(long? offset)
     {
-        if (offset is null) return;
+        // The copy of a schedule topic is about to delete the records that the source has deleted.
+        if (offset is null || log.Topic.IsSchedule) return;
         context.Report.Warn($"The source has no originals left for the offsets {offset} to {targetEnd - 1} of {_partition} on the target.\n"
             + "They count as copies. If others have written them, the way back will leave them out.", _partition.Topic);
     }

@@ -133,6 +133,10 @@ internal sealed class TopicSurvey(MirrorContext context)
     {
         (MirrorSide source, MirrorSide target) = (context.Source, context.Target);
         TopicPartition[] all = [.. logs.Select(static log => log.Partition)];
+
+        // The schedule topics end first, so the other topics end behind all records whose delivery the copied bookkeeping calls done.
+        var schedules = new ScheduleSurvey(context);
+        await schedules.ListBoundsAsync(logs);
         var offsets = await Task.WhenAll(
             source.ListOffsetsAsync(all, MirrorSide.Earliest), source.ListOffsetsAsync(all, MirrorSide.Latest),
             target.ListOffsetsAsync(all, MirrorSide.Earliest), target.ListOffsetsAsync(all, MirrorSide.Latest));
@@ -141,12 +145,14 @@ internal sealed class TopicSurvey(MirrorContext context)
         {
             try
             {
-                (long start, log.SourceEnd) = (Take(0, source), Take(1, source));
-                log.InitialSourceEnd ??= log.SourceEnd;
+                bool isSchedule = schedules.Covers(log);
+                (long start, log.SourceEnd) = isSchedule ? schedules.TakeBounds(log) : (Take(0, source), Take(1, source));
+                if (isSchedule || schedules.HasAllBounds) log.InitialSourceEnd ??= log.SourceEnd;
                 log.TargetStart = Take(2, target);
-                if (IsUnchanged(log, Take(3, target))) return;
-                log.SourceStart = start;
-                await new LogComparison(context, log, _takesCopies == true).RunAsync(log.TargetStart, Take(3, target));
+                bool isUnchanged = IsUnchanged(log, Take(3, target));
+                if (isSchedule || !isUnchanged) log.SourceStart = start;
+                if (!isUnchanged) await new LogComparison(context, log, _takesCopies == true).RunAsync(log.TargetStart, Take(3, target));
+                if (isSchedule) schedules.OnCompared(log);
             }
             catch (Exception e) when (log.TryHandle(e))
             {

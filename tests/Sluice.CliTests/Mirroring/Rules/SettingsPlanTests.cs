@@ -43,6 +43,10 @@ public sealed class SettingsPlanTests
     [InlineData("redpanda.remote.write=false *redpanda.remote.delete=true message.format.version=2.8", "", "", false)]
     [InlineData("redpanda.value.schema.id.validation=true", "", "", true)]
     [InlineData("new.setting=1", "", "", true), InlineData("new.setting=1", "*new.setting=0", "new.setting=1", false)]
+    [InlineData("sluice.schedule.target=a", "", "sluice.schedule.delay.ms=0", true)]
+    [InlineData("sluice.schedule.delay.ms=7", "sluice.schedule.delay.ms=5", "sluice.schedule.delay.ms=7", false)]
+    [InlineData("", "sluice.schedule.delay.ms=5", "sluice.schedule.delay.ms=0", false)]
+    [InlineData("", "sluice.schedule.target=a sluice.schedule.delay.ms=0", "", false)]
     public void Values_are_copied_translated_or_skipped(string source, string target, string changes, bool warns)
     {
         var plan = new SettingsPlan(Parse(source), Parse(target), Usual);
@@ -92,6 +96,26 @@ public sealed class SettingsPlanTests
     [InlineData("*redpanda.storage.mode=unset *redpanda.remote.write=false", false)]
     public void Each_storage_mode_of_Redpanda_with_an_object_store_counts_as_tiered(string settings, bool isTiered) =>
         Assert.Equal(isTiered, Parse(settings).IsTiered);
+
+    [Fact]
+    public void A_schedule_topic_gets_its_delay_and_its_retention_even_if_no_settings_are_to_be_copied()
+    {
+        TopicSettings source = Parse("sluice.schedule.delay.ms=7 retention.ms=-1 segment.ms=5");
+
+        var plan = new SettingsPlan(source, Parse("*retention.ms=9 *segment.ms=9"), Usual with { CopiesSettings = false });
+
+        Assert.Equal("retention.ms=-1 sluice.schedule.delay.ms=7", Show(plan));
+    }
+
+    [Fact]
+    public void A_schedule_topic_is_not_copied_to_a_cluster_that_knows_no_schedules()
+    {
+        var plan = new SettingsPlan(Parse("sluice.schedule.target=a"), Parse(""), Usual);
+
+        plan.Settle(new([], [(Assert.Single(plan.Changes), "Unknown topic config name")]));
+
+        Assert.Contains("can't deliver scheduled records", plan.Refusal, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_target_that_hides_its_defaults_is_not_taken_to_have_the_old_message_format_of_the_source() =>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.IO.Enumeration;
+using Sluice.Metadata.Scheduling;
 using static Sluice.Cli.Engines.Mirroring.Rules.Treatment;
 
 namespace Sluice.Cli.Engines.Mirroring.Rules;
@@ -91,6 +92,16 @@ internal static class MirrorTable
         new("write.caching flush.bytes", Skipped, "Kafka and Sluice acknowledge records before they flush them by default.")
         {
             Advice = "If records must be on disk when they are acknowledged, set flush.messages=1 on the target.", Subject = "durability",
+        },
+        new(ScheduleSettings.Target, Skipped, "The copy keeps the pending records, and delivers none of them.")
+        {
+            Advice = "To move the delivery, remove this setting on the source, let the mirror catch up, and then set it on the target.",
+            Subject = "schedules",
+        },
+        new(ScheduleSettings.Delay, Copied,
+            "The copy of a [schedule topic](mirror.md#schedule-topics) always gets this setting, even if the delay is 0.")
+        {
+            Subject = "schedules",
         },
         new("sluice.*", Skipped, "It applies to one cluster only.") { Advice = "Set it on the target if you need it there." },
         new($"leader.* follower.* {TopicSettings.FormatVersion}", Skipped,

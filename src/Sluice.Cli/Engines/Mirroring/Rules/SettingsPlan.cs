@@ -1,3 +1,4 @@
+using Sluice.Metadata.Scheduling;
 using static Sluice.Cli.Engines.Mirroring.Rules.TopicSettings;
 
 namespace Sluice.Cli.Engines.Mirroring.Rules;
@@ -17,9 +18,12 @@ internal sealed class SettingsPlan
     /// <param name="facts">What else is known about the topic.</param>
     public SettingsPlan(TopicSettings source, TopicSettings target, TopicFacts facts)
     {
+        bool isSchedule = source.Schedule.IsSchedule || target.Schedule.IsSchedule;
+        if (isSchedule) (source, target) = AddDelay(source, target);
         (Source, _target, _facts) = (source.WithTimeLimitsFor(target), target, facts);
         ConfigChange[] wanted = [.. Source.All.Keys.Order(StringComparer.Ordinal).Select(Compare).OfType<ConfigChange>()];
-        if (!facts.CopiesSettings) Changes = KeepOnlyPolicy(wanted);
+        ConfigChange[] essential = isSchedule ? Array.FindAll(wanted, static one => KeepsPendingRecords(one.Name)) : [];
+        if (!facts.CopiesSettings) Changes = [.. essential.UnionBy(KeepOnlyPolicy([.. wanted.Except(essential)]), static one => one.Name)];
         else Changes = facts.HasOriginals ? SpareOriginals(wanted) : wanted;
         NoteUntrimmedTopic();
         Refusal = FindExpiryOfCompacted();
@@ -50,6 +54,11 @@ internal sealed class SettingsPlan
         {
             (string name, string actual) = (change.Name, result.Read(change.Name));
             if (change.Value == actual) continue;
+            if (name == ScheduleSettings.Delay)
+            {
+                Refusal ??= $"It is a schedule topic, and the target can't deliver scheduled records.\n{reason}\n{ScheduleSurvey.LeaveOut}";
+                continue;
+            }
             string text = change.Value is null ? $"The target refuses to reset {name}." : $"The target refuses {name}={change.Value}.";
             if (LosesRecords(change, actual))
             {
@@ -64,6 +73,20 @@ internal sealed class SettingsPlan
 
         bool WasRejected(ConfigChange change) => answer.Rejected.Any(one => one.Change.Name == change.Name);
     }
+
+    /// <summary>
+    /// A copy has no target, so its delay is what marks it as a schedule topic: for later runs, for the way back and for other tools.
+    /// Brokers describe the delay only if it is set. Whether the target knows the setting shows when the mirror offers it.
+    /// </summary>
+    private static (TopicSettings Source, TopicSettings Target) AddDelay(TopicSettings source, TopicSettings target)
+    {
+        const string Name = ScheduleSettings.Delay;
+        string delay = source.Read(Name) is { Length: > 0 } own ? own : "0";
+        if (!target.All.ContainsKey(Name)) target = target.With([ConfigChange.Reset(Name)]);
+        return (source.With([ConfigChange.Set(Name, delay)]), target);
+    }
+
+    private static bool KeepsPendingRecords(string name) => name == ScheduleSettings.Delay || ScheduleSettings.IsRequired(name);
 
     private static bool DecidesRetention(string name) => name != TimeType && MirrorTable.FindSetting(name).Defaults == DefaultCopy.Always;
 

@@ -1,3 +1,5 @@
+using Sluice.Inspection.Scheduling;
+
 namespace Sluice.Cli.Engines.Mirroring.Rules;
 
 /// <summary>The settings of a topic on one cluster, as its brokers describe them.</summary>
@@ -24,6 +26,8 @@ internal sealed class TopicSettings(IReadOnlyDictionary<string, ConfigValue> all
         && (ReadLimit(RetentionMs) < long.MaxValue || ReadLimit(RetentionBytes) < long.MaxValue);
 
     public bool IsTiered => MirrorTable.TieringSwitches.Split(' ').Any(name => !SettingValues.IsOff(Read(name)));
+
+    public ScheduleRole Schedule => ScheduleRole.Of(all);
 
     public bool HasAppendTime => Read(TimeType) == "LogAppendTime";
 
