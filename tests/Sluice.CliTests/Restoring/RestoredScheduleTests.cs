@@ -6,6 +6,7 @@ using static Sluice.CliTests.ScheduledLetters;
 namespace Sluice.CliTests.Restoring;
 
 /// <summary>The restore of a deleted schedule topic loses no pending record, and revives no delivered or cancelled one.</summary>
+[Trait("Category", "Slow")]
 public sealed class RestoredScheduleTests : RestoreRig
 {
     private DateTimeOffset _dueAt;
