@@ -7,7 +7,7 @@ namespace Sluice.Coordination.Scheduling;
 /// <summary>
 /// A bookkeeping record of the leader. It has the header <c>sluice-schedule-note</c>, no key, and this value:
 /// <code>
-/// int8 version, 0 | int8 kind
+/// int8 format, the letter N | int8 kind
 /// only for kind 0: uuid of the target | int64 producer id | int32 sequence
 /// until the end, for each record: varlong origin minus the origin before it | only for kind 0: varlong location minus origin
 /// </code>
@@ -21,6 +21,9 @@ internal sealed record ScheduleNote(Delivery? Begun, bool EndsDelivery, long[] R
 {
     /// <summary>The most bytes that one record takes in a note.</summary>
     public const int MaxBytesPerRecord = 2 * Varint.MaxSize64;
+
+    /// <summary>Tools take a value that begins with the byte 0 or 1 for a record with a schema, and would try to decode it.</summary>
+    private const byte Format = (byte)'N';
 
     private const byte BeginKind = 0;
     private const byte EndKind = 1;
@@ -37,7 +40,7 @@ internal sealed record ScheduleNote(Delivery? Begun, bool EndsDelivery, long[] R
     /// <summary>Returns null if the value is no note. Anybody could have written such a record while the topic had no target.</summary>
     public static ScheduleNote? TryRead(ReadOnlySpan<byte> value, long offset)
     {
-        if (value is not [0, BeginKind or EndKind or DropKind, ..]) return null;
+        if (value is not [Format, BeginKind or EndKind or DropKind, ..]) return null;
         bool isBegin = value[1] == BeginKind;
         List<(long Origin, long Location)> members = [];
         long origin = 0;
@@ -66,6 +69,7 @@ internal sealed record ScheduleNote(Delivery? Begun, bool EndsDelivery, long[] R
     {
         int count = Begun?.Members.Length ?? Removed.Length;
         byte[] value = new byte[BeginPrefixSize + (count * MaxBytesPerRecord)];
+        value[0] = Format;
         value[1] = EndsDelivery ? EndKind : DropKind;
         int at = PrefixSize;
         if (Begun is not null)

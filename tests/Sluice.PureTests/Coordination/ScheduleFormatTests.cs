@@ -80,13 +80,13 @@ public sealed class ScheduleFormatTests
     public void Notes_and_copy_marks_keep_their_stored_format()
     {
         var delivery = new Delivery(new Uuid(1, 2), ProducerId: 3, Sequence: 4, [(70, 70), (5, 80)]);
-        const string Begin = "0000" + "00000000000000010000000000000002" + "0000000000000003" + "00000004" + "8C0100" + "81019601";
+        const string Begin = "4E00" + "00000000000000010000000000000002" + "0000000000000003" + "00000004" + "8C0100" + "81019601";
         byte[] mark = new byte[CopyMark.Size];
         new CopyMark(5, 80, 7).Write(mark);
 
         Assert.Equal(Begin, Convert.ToHexString(ScheduleNote.Begin(delivery).ToValue()));
-        Assert.Equal("00018C018101", Convert.ToHexString(ScheduleNote.End([70, 5]).ToValue()));
-        Assert.Equal("00020A", Convert.ToHexString(ScheduleNote.Drop([5]).ToValue()));
+        Assert.Equal("4E018C018101", Convert.ToHexString(ScheduleNote.End([70, 5]).ToValue()));
+        Assert.Equal("4E020A", Convert.ToHexString(ScheduleNote.Drop([5]).ToValue()));
         Assert.Equal("00" + "0000000000000005" + "0000000000000050" + "0000000000000007", Convert.ToHexString(mark));
         Delivery read = ScheduleNote.TryRead(Convert.FromHexString(Begin), offset: 81)!.Begun!;
         Assert.Equal(delivery with { Members = read.Members, NoteOffset = 81 }, read);
@@ -95,12 +95,12 @@ public sealed class ScheduleFormatTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("0101")]
-    [InlineData("0003")]
-    [InlineData("0000")]
-    [InlineData("000180")]
-    [InlineData("000101")]
-    [InlineData("0001C801")]
+    [InlineData("0001")]
+    [InlineData("4E03")]
+    [InlineData("4E00")]
+    [InlineData("4E0180")]
+    [InlineData("4E0101")]
+    [InlineData("4E01C801")]
     public void A_value_that_no_leader_writes_is_no_note(string hex) =>
         Assert.Null(ScheduleNote.TryRead(Convert.FromHexString(hex), offset: 100));
 

@@ -53,8 +53,6 @@ internal sealed class PassedIds
     {
         for (RecordHeaderReader headers = record.Headers; headers.Read();)
         {
-            // The bookkeeping records of a schedule topic have no schema, but their binary values can look like ids.
-            if (headers.Key.SequenceEqual(Coordination.Scheduling.ScheduleHeaders.NoteName)) return;
             if (headers.Key.SequenceEqual("__key_schema_id"u8) || headers.Key.SequenceEqual("__value_schema_id"u8)) Note(headers.Value);
         }
         Note(record.Key);
