@@ -14,6 +14,8 @@ internal sealed class FieldReader(FieldFormat format, Func<FieldDecoder> openReg
 
     public bool IsAuto => format == FieldFormat.Auto;
 
+    public bool IsOfSchema => format.Wanted == ShownAs.SchemaJson;
+
     public bool MustLoad => _registry is { MustLoad: true };
 
     public Task LoadAsync(CancellationToken cancellation) => _registry?.LoadAsync(cancellation) ?? Task.CompletedTask;

@@ -24,6 +24,17 @@ internal ref struct HeaderCursor
 
     public bool Read() => _list is null ? _inBatch.Read() : ++_index < _list.Count;
 
+    /// <summary>True if there is a header with this name in ASCII, even one without a value. The cursor doesn't move.</summary>
+    public readonly bool Contains(string name)
+    {
+        if (_list is not null) return _list.TryGetLast(name, out _);
+        for (RecordHeaderReader header = _inBatch; header.Read();)
+        {
+            if (Ascii.Equals(header.Key, name)) return true;
+        }
+        return false;
+    }
+
     /// <summary>Returns the value of the last header with a name in ASCII, or nothing. The cursor doesn't move.</summary>
     public readonly ReadOnlySpan<byte> FindLast(string name)
     {

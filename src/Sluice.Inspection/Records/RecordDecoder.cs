@@ -10,6 +10,8 @@ namespace Sluice.Inspection.Records;
 /// </summary>
 internal sealed class RecordDecoder
 {
+    private const string ScheduleNoteHeader = "sluice-schedule-note";
+
     private static readonly string KeyHeader = SchemaFrame.HeaderFor(MessageComponentType.Key);
     private static readonly string ValueHeader = SchemaFrame.HeaderFor(MessageComponentType.Value);
 
@@ -49,6 +51,10 @@ internal sealed class RecordDecoder
     {
         var key = new ShownField(record.Key, record.KeyIsNull);
         var value = new ShownField(record.Value, record.ValueIsNull);
+
+        // The bookkeeping records of a schedule topic begin with a version, which would look like the id of a schema.
+        if (record.KeyIsNull && record.Headers.Contains(ScheduleNoteHeader))
+            return new DecodedRecord(record, key, _values.IsOfSchema ? value : _values.Read(value, frameInHeader: default));
         if (_internal is null)
         {
             key = _keys.Read(key, record.Headers.FindLast(KeyHeader));

@@ -1,5 +1,6 @@
 using Sluice.Cli.Support;
 using Sluice.CliTests.Waiting;
+using Sluice.Inspection.Records;
 using Sluice.Inspection.Scheduling;
 using Sluice.Testing;
 using Xunit;
@@ -76,6 +77,21 @@ public sealed class ScheduleCommandTests
         var record = new ScheduledRecord(0, 0, null) { Value = "차와"u8[..^1].ToArray(), ValueBytes = 6 };
 
         Assert.Equal("차", ScheduledText.ShowValue(record).Preview(10));
+    }
+
+    [Fact]
+    public void A_bookkeeping_record_is_not_taken_for_a_value_with_a_schema()
+    {
+        var decoder = new RecordDecoder(
+            "later", default, static () => throw new InvalidOperationException("Not needed."), FieldFormat.Auto, FieldFormat.Auto);
+        var note = new ConsumeResult<byte[]?, byte[]?>
+        {
+            Topic = "later",
+            Value = [0, 0, 0, 0, 7, 1],
+            Headers = new([new Header("sluice-schedule-note", Array.Empty<byte>())]),
+        };
+
+        Assert.Equal("00 00 00 00 07 01", decoder.Decode(StoredRecord.Of(note)).Value.Preview(20));
     }
 
     [Fact]
