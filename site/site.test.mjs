@@ -30,6 +30,17 @@ for (const [query, page] of [
   test(`a search for "${query}" leads to ${page}`, () => assert.equal(rank(pages, query)[0]?.page.href, page));
 }
 
+for (const [rule, query, heading] of [
+  ["a short word doesn't match a longer word", "add a broker to the cluster", "Add a node"],
+  ["a synonym can have two words", "mTLS client certificate authentication", "Mutual TLS"],
+  ["a number keeps its sign", "Connection to node -1 could not be established", '"Connection to node -1 could'],
+  ["a number doesn't match its negative", "Connection to node 1 could not be established", '"Connection to node 1 could'],
+  ["the last word may be incomplete", "rack awaren", "Rack awareness"],
+  ["a word that no page has is ignored", "xyzzy rack awareness", "Rack awareness"],
+]) {
+  test(`in a search, ${rule}`, () => assert.equal(rank(pages, query)[0]?.section.heading.slice(0, heading.length), heading));
+}
+
 test("a query without words finds nothing", () => assert.deepEqual(rank(pages, "(*:\\"), []));
 
 test("indented YAML is recognized for highlighting, and help texts and output are not", () => {

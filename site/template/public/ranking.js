@@ -1,44 +1,79 @@
 // Decides which pages answer a query. DocFX's own search can't put the manual before the API, or lead to a section.
+import { isTelling, termsOf, wordsOf } from "./words.js";
 
 const partWeights = { Reference: 0.7, API: 0.3, Contributors: 0.25 };
-const fillers = new Set("a an and are can do does for how i in is it my of on the to what when why with".split(" "));
-const synonyms = [
-  ["message", "record"],
-  ["broker", "node"],
-  ["config", "configuration", "setting"],
-  ["delete", "remove"],
-  ["cpu", "core"],
-  ["throttle", "quota"],
-].map(words => words.map(stemOf));
-/** People often type a word that the right page doesn't use. */
-const missingWordFactor = 0.5;
+/** What a match adds to a section's score. In comparison, all mentions of a term in the section's text add less than 1. */
+const worth = { heading: 0.5, title: 0.4, wholeHeading: 0.6, neighbours: 0.2, startOfPage: 1 };
+const synonymFactor = 0.7;
+const usualSectionLength = 800;
 
-function stemOf(word) {
-  return word.replace(/(?<=^[a-z]{4,})(ies|ing|ion|ed|es|e|y)$|(?<=^[a-z]{3,})s$/, "").replaceAll(".", "\\.");
-}
+export const patternsOf = query => termsOf(query).map(term => term.pattern);
+export const phraseOf = patterns => new RegExp(patterns.map(pattern => pattern.source).join(".{1,5}"), "i");
 
-/** A pattern for each word. It matches at the start of a word and ignores common endings, so "retries" finds "retry". */
-export function patternsOf(query) {
-  const words = query.toLowerCase().match(/[\p{L}\p{N}]+(?:[._][\p{L}\p{N}]+)*/gu) ?? [];
-  const telling = words.filter(word => !fillers.has(word));
-  return (telling.length ? telling : words).map(stemOf).map(stem => {
-    const stems = synonyms.find(group => group.includes(stem)) ?? [stem];
-    return new RegExp(`(?<![a-z0-9])(?:${stems.join("|")})[a-z]*`, "gi");
-  });
-}
-
-/** The pages that have most words in one section or their title, each with its best section. The best page comes first. */
+/** The pages that have the query's words in one section or their title, each with its best section. The best page comes first. */
 export function rank(pages, query) {
-  const patterns = patternsOf(query);
-  if (patterns.length === 0) return [];
+  // A word that no page has says nothing about which page is the best.
+  const terms = termsOf(query).map(term => measure(term, pages)).filter(term => term.strengths.size > 0);
+  if (terms.length === 0) return [];
+  const pairs = terms.slice(1).map((term, position) => phraseOf([terms[position].pattern, term.pattern]));
   const hits = pages.flatMap(page => {
-    const scores = page.sections.map(section => scoreOf(page, section, patterns));
+    const scores = page.sections.map(section => scoreOf(page, section, terms, pairs));
     const best = Math.max(...scores);
     if (best === 0) return [];
-    const coverage = scores.filter(score => score > best * missingWordFactor).length / scores.length;
-    return { page, section: page.sections[scores.indexOf(best)], score: best * (1 + coverage / 5) * weightOf(page, query) };
+    return { page, section: page.sections[scores.indexOf(best)], score: best * (1 + spreadIn(page, terms) / 2) * weightOf(page, query) };
   });
   return hits.sort((a, b) => b.score - a.score);
+}
+
+/** Finds how strongly each section is about a term. The fewer sections have the term, the more the term weighs. */
+function measure(term, pages) {
+  const strengths = new Map();
+  for (const page of pages) {
+    const inTitle = worth.title * presenceOf(term, `${page.part} ${page.title}`);
+    for (const section of page.sections) {
+      // The first heading is the title, which must not count fully twice.
+      const inHeadings = worth.heading * presenceOf(term, section.heading) + (section === page.sections[0] ? inTitle / 2 : inTitle);
+      const strength = inHeadings + densityOf(term, section.text);
+      if (strength > 0) strengths.set(section, strength);
+    }
+  }
+  // The 20 keeps a word that the manual hardly uses from outweighing the rest of the query.
+  return { ...term, strengths, weight: Math.log(2 + 2000 / (strengths.size + 20)) };
+}
+
+function presenceOf(term, text) {
+  if (text.search(term.pattern) < 0) return 0;
+  return text.search(term.exact) < 0 ? synonymFactor : 1;
+}
+
+/** As in BM25, each further mention adds less, and a long text needs more mentions. */
+function densityOf(term, text) {
+  const mentions = text.match(term.pattern)?.length ?? 0;
+  return mentions && (presenceOf(term, text) * mentions) / (mentions + 0.4 + (0.6 * text.length) / usualSectionLength);
+}
+
+function scoreOf(page, section, terms, pairs) {
+  const coverage = averageOf(terms, term => (term.strengths.has(section) ? 1 : 0));
+  if (coverage < 1 / 3) return 0;
+  const strength = averageOf(terms, term => term.strengths.get(section) ?? 0);
+  const named = averageOf(terms, term => Math.sign(presenceOf(term, `${page.title} ${section.heading}`)));
+  const neighbours = pairs.length && pairs.filter(pair => pair.test(`${section.heading} ${section.text}`)).length / pairs.length;
+  // Who types one word of a title wants the page from its start.
+  const namesPage = terms.length === 1 && section === page.sections[0] && named > 0;
+  const bonus = worth.wholeHeading * named * shareAsked(section.heading, terms) + worth.neighbours * neighbours;
+  return Math.sqrt(coverage) * (strength + bonus + (namesPage ? worth.startOfPage : 0));
+}
+
+/** How much of a heading the query has. "Add a node" answers "add a broker", but "A node won't start" doesn't answer "start a node". */
+function shareAsked(heading, terms) {
+  const countOf = text => wordsOf(text).filter(isTelling).length;
+  const rest = terms.reduce((text, term) => text.replace(term.pattern, " "), heading);
+  return Math.max(0, 1 - countOf(rest) / (countOf(heading) || 1));
+}
+
+/** Is 1 if every section of the page has every term. Such a page is about the subject, and doesn't just mention it. */
+function spreadIn({ sections }, terms) {
+  return averageOf(terms, term => Math.sqrt(sections.filter(section => term.strengths.has(section)).length / sections.length));
 }
 
 function weightOf(page, query) {
@@ -46,28 +81,12 @@ function weightOf(page, query) {
   if (page.part === "API" && looksLikeCode) return 1;
   // A translation has the commands and settings of its original, which comes first.
   if (/[/.]ko[/.]/.test(page.href)) return 0.5;
+  // The changelog mentions every subject, but explains none.
+  if (page.href === "CHANGELOG.html") return 0.5;
   return partWeights[page.part] ?? 1;
 }
 
-function scoreOf(page, section, patterns) {
-  let score = 0;
-  let missing = 0;
-  for (const pattern of patterns) {
-    const mentions = section.text.match(pattern)?.length ?? 0;
-    const forWord = headingScore(page.title, pattern) + headingScore(section.heading, pattern) + (2 * mentions) / (mentions + 2);
-    if (forWord === 0) missing++;
-    score += forWord;
-  }
-  if (missing > patterns.length / 2) return 0;
-  const hasPhrase = patterns.length > 1 && phraseOf(patterns).test(`${section.heading} ${section.text}`);
-  // Who types one word of a title wants the page from its start.
-  const namesPage = patterns.length === 1 && section === page.sections[0] && headingScore(page.title, patterns[0]) > 0;
-  return (score / patterns.length) * missingWordFactor ** missing + (hasPhrase || namesPage ? 1.5 : 0);
+/** Each term counts according to its weight. */
+function averageOf(terms, valueOf) {
+  return terms.reduce((sum, term) => sum + term.weight * valueOf(term), 0) / terms.reduce((sum, term) => sum + term.weight, 0);
 }
-
-/** A word counts for more in a heading that says little else. */
-function headingScore(heading, pattern) {
-  return heading.search(pattern) < 0 ? 0 : 3 + 40 / (20 + heading.length);
-}
-
-export const phraseOf = patterns => new RegExp(patterns.map(pattern => pattern.source).join(".{1,5}"), "i");
