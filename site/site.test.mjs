@@ -36,6 +36,7 @@ for (const [rule, query, heading] of [
   ["a number keeps its sign", "Connection to node -1 could not be established", '"Connection to node -1 could'],
   ["a number doesn't match its negative", "Connection to node 1 could not be established", '"Connection to node 1 could'],
   ["the last word may be incomplete", "rack awaren", "Rack awareness"],
+  ["an unknown name is split into its words", "RACK_AWARENESS_X", "Rack awareness"],
   ["a word that no page has is ignored", "xyzzy rack awareness", "Rack awareness"],
 ]) {
   test(`in a search, ${rule}`, () => assert.equal(rank(pages, query)[0]?.section.heading.slice(0, heading.length), heading));

@@ -1,28 +1,37 @@
 // Decides which pages answer a query. DocFX's own search can't put the manual before the API, or lead to a section.
-import { isTelling, termsOf, wordsOf } from "./words.js";
+import { isTelling, partsOf, termsOf, wordsOf } from "./words.js";
 
 const partWeights = { Reference: 0.7, API: 0.3, Contributors: 0.25 };
 /** What a match adds to a section's score. In comparison, all mentions of a term in the section's text add less than 1. */
 const worth = { heading: 0.5, title: 0.4, wholeHeading: 0.6, neighbours: 0.2, startOfPage: 1 };
 const synonymFactor = 0.7;
+const otherEndingFactor = 0.85;
+const trouble = /n't|_|error|exception|fail|corrupt|crash|expire|recover|restor|\b(no|not|too|full|slow|lost|down|stuck)\b/i;
 const usualSectionLength = 800;
 
-export const patternsOf = query => termsOf(query).map(term => term.pattern);
 export const phraseOf = patterns => new RegExp(patterns.map(pattern => pattern.source).join(".{1,5}"), "i");
 
 /** The pages that have the query's words in one section or their title, each with its best section. The best page comes first. */
 export function rank(pages, query) {
-  // A word that no page has says nothing about which page is the best.
-  const terms = termsOf(query).map(term => measure(term, pages)).filter(term => term.strengths.size > 0);
+  const terms = knownTerms(pages, query);
   if (terms.length === 0) return [];
   const pairs = terms.slice(1).map((term, position) => phraseOf([terms[position].pattern, term.pattern]));
   const hits = pages.flatMap(page => {
     const scores = page.sections.map(section => scoreOf(page, section, terms, pairs));
     const best = Math.max(...scores);
     if (best === 0) return [];
-    return { page, section: page.sections[scores.indexOf(best)], score: best * (1 + spreadIn(page, terms) / 2) * weightOf(page, query) };
+    const score = best * (1 + spreadIn(page, terms) / 2) * weightOf(page, query);
+    return { page, section: page.sections[scores.indexOf(best)], score, patterns: terms.map(term => term.pattern) };
   });
   return hits.sort((a, b) => b.score - a.score);
+}
+
+/** A word that no page has says nothing about which page is the best. But if the word is a compound name, its parts may be known. */
+function knownTerms(pages, query) {
+  const terms = termsOf(query).map(term => measure(term, pages));
+  const unknown = terms.filter(term => term.strengths.size === 0).map(term => term.word);
+  const inParts = query.replace(/[a-z\d]+([._]+[a-z\d]+)*/gi, word => (unknown.includes(word.toLowerCase()) ? partsOf(word) : word));
+  return inParts === query ? terms.filter(term => term.strengths.size > 0) : knownTerms(pages, inParts);
 }
 
 /** Finds how strongly each section is about a term. The fewer sections have the term, the more the term weighs. */
@@ -43,7 +52,8 @@ function measure(term, pages) {
 
 function presenceOf(term, text) {
   if (text.search(term.pattern) < 0) return 0;
-  return text.search(term.exact) < 0 ? synonymFactor : 1;
+  if (text.search(term.inflected) < 0) return synonymFactor;
+  return text.search(term.literal) < 0 ? otherEndingFactor : 1;
 }
 
 /** As in BM25, each further mention adds less, and a long text needs more mentions. */
@@ -83,6 +93,8 @@ function weightOf(page, query) {
   if (/[/.]ko[/.]/.test(page.href)) return 0.5;
   // The changelog mentions every subject, but explains none.
   if (page.href === "CHANGELOG.html") return 0.5;
+  // A runbook has the words of everyday tasks too, so it comes first only if the query sounds like trouble.
+  if (page.part === "Recover" && !trouble.test(query)) return 0.8;
   return partWeights[page.part] ?? 1;
 }
 

@@ -1,5 +1,5 @@
 // The search box and its results. They have the classes of DocFX's own, and so its styles.
-import { patternsOf, phraseOf, rank } from "./ranking.js";
+import { phraseOf, rank } from "./ranking.js";
 
 const root = new URL("..", import.meta.url);
 const maxResults = 30;
@@ -34,14 +34,13 @@ async function search(input, results) {
   if (!pages) return say("The index of the search could not be loaded. Type to try again.");
   if (query !== input.value) return;
 
-  const patterns = patternsOf(query);
   const hits = rank(pages, query);
   say(hits.length ? `Pages for "${query}": ${hits.length}` : `No page has "${query}". Try other words.`);
-  results.append(...hits.slice(0, maxResults).map(hit => resultOf(hit, patterns)));
+  results.append(...hits.slice(0, maxResults).map(resultOf));
   scrollTo(0, 0);
 }
 
-function resultOf({ page, section }, patterns) {
+function resultOf({ page, section, patterns }) {
   const isTop = section === page.sections[0];
   const href = new URL(isTop ? page.href : `${page.href}#${section.id}`, root);
   const link = element("a", { href }, isTop ? page.title : `${page.title} › ${section.heading}`);

@@ -2,12 +2,12 @@
 
 const fillers = new Set(
   `a about after all an and any are as at be before between by can could do does for from get have how i if in into is it its
-   me much my need of on or should some that the their there this to use using vs we what when where which who why will with you your`.split(/\s+/),
+   me much my need of on or should some that the their there this to use using vs we what when where which why will with you your`.split(/\s+/),
 );
 
 /** The words of a group mean about the same. One side is usually what people type, and the other what the manual says. */
 const synonyms = [
-  "message, record",
+  "message, record, msg",
   "broker, node, server",
   "config, configuration, configure, setting, property",
   "set up, setup, configure",
@@ -16,7 +16,8 @@ const synonyms = [
   "alert, alarm",
   "machine, computer, host",
   "how many, number, count",
-  "large, big, largest",
+  "large, big, largest, size",
+  "idempotent, idempotence, idempotency",
   "fail, failure, lost, broken",
   "lose, lost, loss",
   "balance, rebalance",
@@ -43,7 +44,7 @@ const synonyms = [
   "disable, turn off",
   "migrate, move, switch",
   "reassign, move",
-  "go back, going back, downgrade",
+  "go back, going back, downgrade, roll back, rollback, revert",
   "keep, preserve, retain",
   "export, dump",
   "give, grant, allow",
@@ -61,24 +62,31 @@ const synonyms = [
   "quickstart, getting started, get started, install",
   "c#, csharp, dotnet, .net",
   "command line, cli, terminal",
+  "console, ui, gui",
+  "sso, single sign",
+  "graceful, clean, controlled",
+  "not supported, unsupported, missing",
 ].map(group => group.split(", "));
 
-const wordPattern = /(?<![\p{L}\p{N}])(?:-\d+|c#|\.net\b)|[\p{L}\p{N}]+(?:[._'][\p{L}\p{N}]+)*/gu;
+const wordPattern = /(?<![\p{L}\p{N}])(?:-\d+|c#|\.net\b)|[\p{L}\p{N}]+(?:(?:[.']|_+)[\p{L}\p{N}]+)*/gu;
 const phrases = synonyms.flat().filter(entry => entry.includes(" "));
 
 export const wordsOf = text => text.toLowerCase().replaceAll("’", "'").match(wordPattern) ?? [];
+/** Splits a name such as MSG_SIZE_TOO_LARGE or NotLeaderException into its words. */
+export const partsOf = name => name.replace(/(?<=[a-z])(?=[A-Z])|(?<=[a-z])[._]+(?=[a-z])|_/g, " ");
 export const isTelling = word => !fillers.has(word);
 
-/** A term for each telling word. Its `exact` pattern finds the word with any common ending, and `pattern` finds the synonyms too. */
+/** A term for each telling word. Its patterns find the word as typed, with any common ending, and with its synonyms too. */
 export function termsOf(query) {
-  // The manual names Kafka's scripts without their extensions.
-  const words = joinPhrases(wordsOf(query.replace(/\.(sh|bat)\b/g, "")));
+  // The manual names Kafka's scripts without their extensions, and Java's exceptions without their packages.
+  const words = joinPhrases(wordsOf(query.replace(/\.(sh|bat)\b|\b([a-z]+\.)+(?=\w+Exception)/g, "")));
   const telling = words.some(isTelling) ? words.filter(isTelling) : words;
   return telling.map((word, position) => {
     const related = synonyms.filter(group => group.some(entry => stemOf(entry) === stemOf(word))).flat();
     // The results change with each key, so the last word may be incomplete.
     const own = sourceOf(word, position === telling.length - 1 && related.length === 0);
-    return { exact: patternOf([own]), pattern: patternOf([own, ...related.map(entry => sourceOf(entry, false))]) };
+    const pattern = patternOf([own, ...related.map(entry => sourceOf(entry, false))]);
+    return { word, literal: patternOf([`${word.replaceAll(".", "\\.")}s?(?![a-z])`]), inflected: patternOf([own]), pattern };
   });
 }
 
