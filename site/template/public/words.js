@@ -2,7 +2,8 @@
 
 const fillers = new Set(
   `a about after all an and any are as at be before between by can could do does for from get have how i if in into is it its
-   me much my need of on or should some that the their there this to use using vs we what when where which why will with you your`.split(/\s+/),
+   me much my need of on or should some that the their there this to use using vs we what when where which why will with
+   you your`.split(/\s+/),
 );
 
 /** The words of a group mean about the same. One side is usually what people type, and the other what the manual says. */
