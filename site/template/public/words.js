@@ -17,7 +17,7 @@ const synonyms = [
   "alert, alarm",
   "machine, computer, host",
   "how many, number, count",
-  "large, big, largest, size",
+  "large, big, largest",
   "idempotent, idempotence, idempotency",
   "fail, failure, lost, broken",
   "lose, lost, loss",
