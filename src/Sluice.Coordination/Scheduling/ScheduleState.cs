@@ -60,7 +60,9 @@ internal sealed class ScheduleState(long startOffset, long delayMs, long seed)
     {
         while (records.Read())
         {
-            if (records.Offset < RecordsEnd) continue;
+            // Apache Kafka also stores batches whose records have wrong offset deltas. No two records may have the same origin.
+            if (records.Offset < RecordsEnd || records.Offset > batch.LastOffset) continue;
+            RecordsEnd = records.Offset + 1;
             ScheduleHeaders headers = ScheduleHeaders.Read(in records, delayMs);
             int bytes = headers.DeliveredBatchBytes + records.HeaderBytes.Length;
             AppliedBytes += bytes;

@@ -55,7 +55,8 @@ internal sealed class ScheduleAdmission(PublishedView published, MemoryShares me
         if (!CheckSchemas(operation, ref slot, batch, (slot.Partition!.Name.Topic, topic), nowMs)) return false;
         if (!CheckSchemas(operation, ref slot, batch, (targetName, target), nowMs)) return false;
 
-        bool isBelowLimit = _pending.UsedBytes < memory.NewScheduledRecords;
+        // The records of a partition that could not be loaded are not counted. More of them would only keep it from ever being loaded.
+        bool isBelowLimit = _pending.UsedBytes < memory.NewScheduledRecords && !slot.Partition!.LacksScheduleMemory;
         if (isBelowLimit && _pending.HasRoom((long)slot.Header.RecordCount * PendingTable.BytesPerRecord)) return true;
         _pending.CountRefusal();
         return RefuseUnlessDuplicate(operation, ref slot, batch.NameNewRecords(NoMemory));

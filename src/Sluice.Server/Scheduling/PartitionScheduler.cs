@@ -70,6 +70,7 @@ internal sealed class PartitionScheduler : LaneTimer, ILaneWork
         _isClosed = true;
         _lane.Disarm(this);
         _log.Partition.StopWaiting(_waiter);
+        _log.Partition.LacksScheduleMemory = false;
         Unload(ErrorCode.NotLeaderOrFollower);
     }
 
@@ -122,6 +123,7 @@ internal sealed class PartitionScheduler : LaneTimer, ILaneWork
     private void OnCaughtUp(ScheduleReplay replay, ScheduleLogEnds goal, long timeMs, int listings)
     {
         _goal = null;
+        _log.Partition.LacksScheduleMemory = false;
         replay.IsLoaded |= _cycle.IsSettled(replay);
         for (int i = 0; i < listings; i++) _listings[i].Answer(replay, timeMs, _cycle.Obstacle);
         _listings.RemoveRange(0, listings);
@@ -142,6 +144,7 @@ internal sealed class PartitionScheduler : LaneTimer, ILaneWork
     private void OnReadFailed(ScheduleObstacle obstacle)
     {
         bool lacksMemory = obstacle == ScheduleObstacle.NoMemory;
+        _log.Partition.LacksScheduleMemory |= lacksMemory;
         if (lacksMemory) Unload(ErrorCode.CoordinatorLoadInProgress);
         else DropGoal(ErrorCode.CoordinatorLoadInProgress);
         _cycle.Report(obstacle);

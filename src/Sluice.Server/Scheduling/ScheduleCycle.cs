@@ -29,7 +29,10 @@ internal sealed class ScheduleCycle
     private readonly ScheduleWriter _writer;
     private (BrokerView? View, string? Name, ScheduleTarget? Target, ScheduleObstacle? Obstacle) _found;
     private (long Count, string? Reason) _held;
+    private string? _lastTargetName;
+    private long _lastDeliveredNote = -1;
     private Instant _obstacleSince;
+    private Instant _settledAt;
     private Instant _retryAt;
     private Instant _roundAt;
     private int _pauseMs = MinPauseMs;
@@ -38,6 +41,8 @@ internal sealed class ScheduleCycle
     {
         (_services, _log, _lane, _wake) = (services, log, lane, wake);
         _writer = new ScheduleWriter(services, log, lane, OnAnswer);
+        _lastTargetName = log.Partition.Rules.Log.ScheduleTarget;
+        _settledAt = lane.Now;
     }
 
     /// <summary>Why the last attempt has failed. It is null again when a delivery has succeeded, or when there is nothing to do.</summary>
@@ -68,6 +73,7 @@ internal sealed class ScheduleCycle
     public Instant Act(ScheduleReplay replay, in ScheduleLogEnds ends, long timeMs, long currentTimeMs)
     {
         if (!IsSettled(replay)) return _lane.Now.PlusMs(MaxPauseMs);
+        _settledAt = _lane.Now;
         if (_lane.Now >= _roundAt) RunRound(replay, ends, timeMs);
         if (_lane.Now < _retryAt) return _retryAt;
 
@@ -98,10 +104,19 @@ internal sealed class ScheduleCycle
         long lateMs = replay is { IsLoaded: true } ? Math.Max(0, timeMs - pending!.NextDueMs) : 0;
         return new ScheduleReading(_log.Partition.Name, pending?.Count ?? 0, heldCount, replay?.Sender.DeliveredCount ?? 0, lateMs)
         {
-            Obstacle = _lane.Now.MsSince(_obstacleSince) >= ReportAfterMs ? Obstacle : null,
+            Obstacle = FindLastingObstacle(replay),
             HoldReason = _held.Reason,
             GrownTarget = _found.Target?.PartitionCount > partitionCount ? _found.Name : null,
         };
+    }
+
+    private ScheduleObstacle? FindLastingObstacle(ScheduleReplay? replay)
+    {
+        if (Obstacle is not null && _lane.Now.MsSince(_obstacleSince) >= ReportAfterMs) return Obstacle;
+
+        // A batch that was appended just before its partition lost an in-sync replica gets no error. It waits for the replica's return.
+        bool isWaiting = replay is { IsLoaded: true } && !IsSettled(replay);
+        return isWaiting && _lane.Now.MsSince(_settledAt) >= ReportAfterMs ? ScheduleObstacle.NoAnswer : null;
     }
 
     private void Advance(ScheduleReplay replay, long dueByMs, long currentTimeMs)
@@ -117,7 +132,10 @@ internal sealed class ScheduleCycle
 
         string? name = _log.Partition.Rules.Log.ScheduleTarget;
         Delivery? unfinished = replay.State.Unfinished;
-        ScheduleTarget? target = FindTarget(view, name ?? (unfinished is null ? null : view.FindTopicName(unfinished.TargetId)), replay);
+
+        // Producers can write notes while the topic has no target. So only the setting may choose the topic, also during a pause.
+        _lastTargetName = name ?? _lastTargetName;
+        ScheduleTarget? target = FindTarget(view, _lastTargetName, replay);
         List<ScheduleNote> notes = [];
         if (unfinished is not null)
         {
@@ -139,21 +157,15 @@ internal sealed class ScheduleCycle
     {
         if (replay.Sender.FindEnd(delivery) is { } end)
         {
-            if (end.Removed.Length > 0) ClearObstacle();
+            // A delivery counts as progress only once. If the note that ends it can't be written, that obstacle must remain.
+            if (end.Removed.Length > 0 && delivery.NoteOffset != _lastDeliveredNote) ClearObstacle();
+            _lastDeliveredNote = delivery.NoteOffset;
             return end;
-        }
-
-        bool isForAnotherTopic = target is not null && target.TopicId != delivery.TargetId;
-        bool wasDeleted = Array.Exists(delivery.Members, member => member.Location < replay.StartOffset);
-        if (isForAnotherTopic || wasDeleted)
-        {
-            replay.Sender.Withdraw(delivery);
-            return replay.Sender.FindEnd(delivery);
         }
 
         if (target is null) Pause(_found.Obstacle);
         else if (replay.Sender.Send(delivery, target) is var error and not ErrorCode.None) Pause(ScheduleObstacle.OfRead(error));
-        return null;
+        return replay.Sender.FindEnd(delivery);
     }
 
     private Delivery? Begin(ScheduleTarget? target, ScheduleReplay replay, long dueByMs)

@@ -17,6 +17,10 @@ internal sealed record ScheduleObstacle(string Cause, string Remedy)
     public static ScheduleObstacle BeingRestored { get; } = new(
         "The restore of the schedule topic has not finished.", "If the restore was interrupted, restore the topic again.");
 
+    public static ScheduleObstacle NoAnswer { get; } = new(
+        "The leader has no answer to its last write or request.",
+        "Check the leaders and the in-sync replicas of the schedule topic and of its target.");
+
     public static ScheduleObstacle OfRead(ErrorCode error) => new(
         $"The schedule topic's log can't be read ({error.KafkaName()}).", "Check the broker's disks and its log for corruption.");
 

@@ -23,6 +23,9 @@ internal sealed class ScheduleSender(
     /// <summary>A new producer id is taken long before the sequence numbers wrap around.</summary>
     private const int MaxSequence = 1 << 30;
 
+    /// <summary>No leader puts nearly this much into a delivery of several records. A producer's imitation of a note could.</summary>
+    private const int MaxDeliveryBytes = 16 << 20;
+
     private readonly RequestSchemas _schemas = new(services.Schemas);
     private long? _producerId;
     private (long NoteOffset, DeliveryOutcome Outcome)? _result;
@@ -43,9 +46,6 @@ internal sealed class ScheduleSender(
         bool isDelivered = result.Outcome == DeliveryOutcome.Delivered;
         return ScheduleNote.End(isDelivered ? Array.ConvertAll(delivery.Members, static member => member.Origin) : []);
     }
-
-    /// <summary>Gives up the unfinished delivery. Its records stay pending, and are delivered again under a new producer id.</summary>
-    public void Withdraw(Delivery delivery) => Finish(delivery, DeliveryOutcome.Withdrawn);
 
     /// <summary>Lets the held records be checked again, because the target's settings or the registry's schemas may have changed.</summary>
     public void ReleaseHeld()
@@ -84,11 +84,22 @@ internal sealed class ScheduleSender(
         return ErrorCode.None;
     }
 
-    /// <summary>Sends the unfinished delivery. Only its timestamps can differ from one attempt to the next.</summary>
+    /// <summary>
+    /// Sends the unfinished delivery. Only its timestamps can differ from one attempt to the next. If the delivery is for another topic, or
+    /// if the log doesn't have such a batch, it is withdrawn instead. Its records then stay pending for a new delivery.
+    /// </summary>
     public ErrorCode Send(Delivery delivery, ScheduleTarget target)
     {
-        Check.That(!IsWaiting && delivery.TargetId == target.TopicId);
-        if (Build(delivery, target, out byte[] batch) is var readError and not ErrorCode.None) return readError;
+        Check.That(!IsWaiting);
+        byte[] batch = [];
+        ErrorCode buildError = delivery.TargetId == target.TopicId ? Build(delivery, target, out batch) : ErrorCode.UnknownTopicId;
+        if (buildError is ErrorCode.UnknownTopicId or ErrorCode.OffsetOutOfRange or ErrorCode.RecordListTooLarge)
+        {
+            Finish(delivery, DeliveryOutcome.Withdrawn);
+            return ErrorCode.None;
+        }
+
+        if (buildError != ErrorCode.None) return buildError;
 
         // Only a delivery under this replay's own producer id can't have been sent by another leader.
         _mayBeStored = delivery.ProducerId != _producerId || _lastSentNote == delivery.NoteOffset;
@@ -155,6 +166,7 @@ internal sealed class ScheduleSender(
         {
             if (records.Read(location, out ReadOnlySpan<byte> stored) is var error and not ErrorCode.None) return error;
             plainBytes += stored.Length;
+            if (plainBytes > MaxDeliveryBytes && delivery.Members.Length > 1) return ErrorCode.RecordListTooLarge;
         }
 
         // The time of delivery follows this node's clock when that jumps back, and the target's retention could delete such records unread.

@@ -1,0 +1,108 @@
+using Sluice.Coordination.Scheduling;
+using Sluice.Metadata.Scheduling;
+using Sluice.Protocol;
+using Sluice.Protocol.Records;
+using Sluice.Server.Runtime;
+using Sluice.Tests.Coordination;
+using Sluice.Tests.Server.Stepped;
+using Xunit;
+
+namespace Sluice.Tests.Server.Scheduling;
+
+/// <summary>The topic "later" gets its records before it gets its target, so the broker has not checked them.</summary>
+public sealed class ScheduleUncheckedRecordsTests
+{
+    private readonly SteppedNode _node = SteppedNode.Running();
+    private readonly SteppedClient _client;
+
+    public ScheduleUncheckedRecordsTests()
+    {
+        _client = _node.Connect();
+        _client.CreateTopic("due");
+        _client.CreateTopic("later");
+    }
+
+    private MemoryShares Memory => _node.Node!.Parts.Seams.Memory;
+
+    [Fact]
+    public void A_note_can_not_send_records_to_a_topic_that_was_never_the_target()
+    {
+        _client.CreateTopic("other");
+        Assert.Equal(ErrorCode.None, Produce("a"));
+        ProduceBeginNote("other", [(0, 0)]);
+        SetTargetWithoutMemory();
+        _client.DeleteTopic("due");
+        _node.RunFor(31_000);
+
+        Assert.Equal(ErrorCode.None, _client.AlterTopic("later", (ScheduleSettings.Target, null)));
+        _node.RunFor(3_000);
+
+        Assert.Empty(_client.ReadAll("other"));
+    }
+
+    [Fact]
+    public void A_note_that_names_more_than_any_batch_holds_is_withdrawn()
+    {
+        Assert.Equal(ErrorCode.None, Produce(new string('x', 500_000)));
+        ProduceBeginNote("due", [.. Enumerable.Repeat((0L, 0L), 40)]);
+
+        SetTarget();
+        _node.RunFor(3_000);
+
+        Assert.Single(_client.ReadAll("due"));
+    }
+
+    [Fact]
+    public void A_partition_whose_records_do_not_fit_into_memory_accepts_no_more_until_they_are_loaded()
+    {
+        Assert.Equal(ErrorCode.None, Produce("a"));
+        SetTargetWithoutMemory();
+
+        Assert.Equal(ErrorCode.PolicyViolation, Produce("b"));
+        _node.RunFor(31_000);
+        Assert.Equal(ErrorCode.None, Produce("c"));
+    }
+
+    /// <summary>Apache Kafka doesn't check the offset deltas in an uncompressed batch.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_record_with_the_offset_of_another_record_is_passed_over(byte wrongDelta)
+    {
+        var state = new ScheduleState(0, delayMs: 0, seed: 1);
+        byte[] wrong = ScheduleRecords.Batch([("k", "a", ""), ("k", "b", "")]);
+        wrong[^6] = (byte)(2 * wrongDelta);
+        byte[] next = ScheduleRecords.Batch("k", "c", "", new RecordBatchSettings { BaseOffset = 2 });
+
+        foreach (byte[] batch in (byte[][])[wrong, next])
+        {
+            RecordReader records = ScheduleRecords.Open(batch, out RecordBatchHeader header);
+            state.ApplyStable(in header, records);
+        }
+
+        Assert.Equal([0, 2], state.Pending.All.Select(static record => record.Origin));
+    }
+
+    private ErrorCode Produce(string value) =>
+        (ErrorCode)_client.Produce("later", 0, ScheduleRecords.Batch("k", value, "", timestampMs: _node.NowMs)).ErrorCode;
+
+    private void ProduceBeginNote(string target, (long Origin, long Location)[] members)
+    {
+        Uuid targetId = _node.Node!.Parts.View.Current.Image.Topics.Find(target)!.Id;
+        using var batch = new ScheduleBatch(new RecordBatchSettings());
+        batch.AddNote(ScheduleNote.Begin(new Delivery(targetId, ProducerId: 77, Sequence: 0, members)), _node.NowMs);
+        Assert.Equal(0, _client.Produce("later", 0, batch.Build()).ErrorCode);
+    }
+
+    private void SetTarget() => Assert.Equal(ErrorCode.None, _client.AlterTopic("later", (ScheduleSettings.Target, "due")));
+
+    /// <summary>The leader fails to load the records, and tries again 30 seconds later.</summary>
+    private void SetTargetWithoutMemory()
+    {
+        long allBytes = 2 * Memory.Ledger.LimitBytes;
+        Memory.Producers.Add(allBytes);
+        SetTarget();
+        _node.RunFor(1_000);
+        Memory.Producers.Release(allBytes);
+    }
+}
