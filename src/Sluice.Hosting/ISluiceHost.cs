@@ -24,6 +24,9 @@ public interface ISluiceHost
     /// <summary>Waits until the topics of <see cref="ISluiceBuilder.AddTopic"/> exist.</summary>
     Task WaitForTopicsAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>Returns the target that the application has declared for a schedule topic, or null. It asks no broker.</summary>
+    string? FindScheduleTarget(string topic) => null;
+
     /// <summary>Keeps the client from creating a topic by using it, which would give it the defaults of the cluster.</summary>
     void ReserveTopic(string name);
 

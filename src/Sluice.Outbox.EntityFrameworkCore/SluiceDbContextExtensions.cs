@@ -45,7 +45,30 @@ public static class SluiceDbContextExtensions
     /// <example><code>store.AddEvent(order, "orders", () => (order.Id, new Placed(order.Id)));</code></example>
     /// <inheritdoc cref="AddEvent{TKey, TValue}(DbContext, object, string, TKey, TValue, Headers)"/>
     public static void AddEvent<TKey, TValue>(
-        this DbContext context, object entity, string topic, Func<(TKey? Key, TValue? Value)> create, Headers? headers = null)
+        this DbContext context, object entity, string topic, Func<(TKey? Key, TValue? Value)> create, Headers? headers = null) =>
+        Add(context, entity, topic, create, headers, (key, value, copy) => OutboxEvent.Create(topic, key, value, copy));
+
+    /// <summary>Adds an event as <c>AddEvent</c> does, but the target of a schedule topic gets the event only when it is due.</summary>
+    /// <remarks>A delay begins when the event is stored. <see cref="IOutbox.ScheduleAsync"/> describes the other arguments.</remarks>
+    /// <example><code>store.ScheduleEvent(order, "timeouts", order.Id, new Expired(), TimeSpan.FromHours(1), "unpaid");</code></example>
+    public static void ScheduleEvent<TKey, TValue>(
+        this DbContext context, object entity, string topic, TKey? key, TValue? value, DeliveryTime due, string? id = null,
+        Headers? headers = null) => context.ScheduleEvent(entity, topic, () => (key, value), due, id, headers);
+
+    /// <summary>Schedules an event whose key and value are made after the database has generated the entity's values.</summary>
+    /// <param name="create">Returns the key and the value. It is called again if the save is repeated.</param>
+    public static void ScheduleEvent<TKey, TValue>(
+        this DbContext context, object entity, string topic, Func<(TKey? Key, TValue? Value)> create, DeliveryTime due, string? id = null,
+        Headers? headers = null) =>
+        Add(context, entity, topic, create, headers, (key, value, copy) => OutboxEvent.CreateScheduled(topic, key, value, due, id, copy));
+
+    /// <summary>Cancels the scheduled event with this key and id. The cancellation is stored like an event about the entity.</summary>
+    public static void CancelScheduledEvent<TKey>(this DbContext context, object entity, string topic, TKey key, string id) =>
+        Add(context, entity, topic, () => (key, id), headers: null, (_, _, _) => OutboxEvent.CreateCancellation(topic, key, id));
+
+    private static void Add<TKey, TValue>(
+        DbContext context, object entity, string topic, Func<(TKey? Key, TValue? Value)> create, Headers? headers,
+        Func<TKey?, TValue?, Headers?, OutboxEvent> toEvent)
     {
         ArgumentNullException.ThrowIfNull(context);
         ArgumentNullException.ThrowIfNull(entity);
@@ -57,7 +80,7 @@ public static class SluiceDbContextExtensions
         events.Add(entity, topic, () =>
         {
             (TKey? key, TValue? value) = create();
-            return (OutboxEvent.Create(topic, key, value, copy), value);
+            return (toEvent(key, value, copy), value);
         });
     }
 }

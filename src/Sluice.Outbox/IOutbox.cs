@@ -34,6 +34,27 @@ public interface IOutbox
         Headers? headers = null,
         CancellationToken cancellationToken = default);
 
+    /// <summary>Stores an event that the target of a schedule topic gets when it is due. It needs no broker.</summary>
+    /// <remarks>
+    /// The host must declare the topic with <c>AddScheduleTopic</c>, because the event is serialized for the target. A delay begins with
+    /// this call. The event has no <see cref="OutboxHeaders.Sequence"/>, because events that are added later can arrive before it.
+    /// </remarks>
+    /// <param name="due">A <see cref="DateTimeOffset"/>, or a <see cref="TimeSpan"/> from now.</param>
+    /// <param name="id">Allows cancelling the event. A later event with the same key and id replaces this one.</param>
+    /// <returns>The <see cref="OutboxHeaders.EventId"/> of the event.</returns>
+    /// <exception cref="ArgumentException">The topic is not declared, an id has no key, or the event could never be sent.</exception>
+    Task<Guid> ScheduleAsync<TKey, TValue>(
+        DbTransaction transaction, string topic, TKey? key, TValue? value, DeliveryTime due, string? id = null, Headers? headers = null,
+        CancellationToken cancellationToken = default) => throw new NotSupportedException($"{GetType().Name} can't schedule events.");
+
+    /// <summary>Cancels the scheduled event with this key and id if the transaction commits.</summary>
+    /// <remarks>If the delivery begins before the relay has published the cancellation, the event is delivered.</remarks>
+    /// <returns>The <see cref="OutboxHeaders.EventId"/> of the cancellation.</returns>
+    /// <exception cref="ArgumentException">The topic is not declared, or the key or the id is missing.</exception>
+    Task<Guid> CancelScheduledAsync<TKey>(
+        DbTransaction transaction, string topic, TKey key, string id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} can't schedule events.");
+
     /// <summary>Asks the database what waits to be published.</summary>
     Task<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default);
 }

@@ -39,6 +39,24 @@ internal sealed class OrderedSend(IProducer<byte[], byte[]> producer, Func<bool>
         };
     }
 
+    /// <summary>
+    /// Scheduled events and cancellations use the producer's own calls, which fail unless the topic has a target now. Such events then stay
+    /// in the table, and only their topic waits. They get no sequence number: consumers would skip an event that later ones have overtaken.
+    /// </summary>
+    private ValueTask<DeliveryResult> ProduceAsync(StoredEvent stored, bool hasOwnTimestamp)
+    {
+        ProducerRecord<byte[], byte[]> record = ToRecord(stored, hasOwnTimestamp);
+        Headers headers = record.Headers!;
+        if (headers.GetString(ScheduleHeaders.Cancel) is { } cancelled)
+            return producer.CancelScheduledAsync(stored.Topic, stored.Key!, cancelled);
+        if (!long.TryParse(headers.GetString(ScheduleHeaders.DeliverAt), CultureInfo.InvariantCulture, out long dueMs))
+            return producer.ProduceAsync(record);
+
+        headers.Remove(OutboxHeaders.Sequence);
+        DateTimeOffset due = DateTimeOffset.FromUnixTimeMilliseconds(dueMs);
+        return producer.ScheduleAsync(stored.Topic, stored.Key, stored.Value, due, headers.GetString(ScheduleHeaders.Id), headers);
+    }
+
     private async Task SendKeyAsync(IEnumerable<StoredEvent> events)
     {
         foreach (StoredEvent next in events)
@@ -53,12 +71,12 @@ internal sealed class OrderedSend(IProducer<byte[], byte[]> producer, Func<bool>
         {
             try
             {
-                await producer.ProduceAsync(ToRecord(stored, hasOwnTimestamp: true)).ConfigureAwait(false);
+                await ProduceAsync(stored, hasOwnTimestamp: true).ConfigureAwait(false);
             }
             catch (KafkaException refusal) when (refusal.Error.Code == ErrorCode.InvalidTimestamp)
             {
                 // An event that is older than message.timestamp.before.max.ms would block its topic for ever.
-                await producer.ProduceAsync(ToRecord(stored, hasOwnTimestamp: false)).ConfigureAwait(false);
+                await ProduceAsync(stored, hasOwnTimestamp: false).ConfigureAwait(false);
             }
             Published.Enqueue(stored);
             return null;

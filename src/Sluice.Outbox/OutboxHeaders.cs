@@ -7,7 +7,10 @@ public static class OutboxHeaders
     public const string EventId = "event-id";
 
     /// <summary>A number that grows, with gaps, from one event of a topic and key to the next. Each outbox has its own numbers.</summary>
-    /// <remarks>Never skip a result of Sluice.Streams that lacks this header, or that has <see cref="Unordered"/>.</remarks>
+    /// <remarks>
+    /// Never skip a record that lacks this header, as scheduled events and some results of Sluice.Streams do, or that has
+    /// <see cref="Unordered"/>.
+    /// </remarks>
     public const string Sequence = "event-sequence";
 
     /// <summary>Sluice.Streams adds this where <see cref="Sequence"/> may not grow: under a new key, or where two topics meet.</summary>

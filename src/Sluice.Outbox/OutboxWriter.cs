@@ -19,17 +19,35 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
     private readonly RelayCheck _relayCheck = new(options, log);
     private readonly ConcurrentDictionary<(Type Type, MessageComponentType Component), object> _serializers = new();
 
-    public async Task<Guid> AddAsync<TKey, TValue>(
+    /// <summary>The client's clock, by which delays are measured.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Returns the target that the host declares for a schedule topic, or null.</summary>
+    public Func<string, string?> FindScheduleTarget { get; init; } = static _ => null;
+
+    public Task<Guid> AddAsync<TKey, TValue>(
         DbTransaction transaction,
         string topic,
         TKey? key,
         TValue? value,
         Headers? headers = null,
-        CancellationToken cancellationToken = default)
-    {
-        Guid[] ids = await AddAsync(transaction, [OutboxEvent.Create(topic, key, value, headers)], cancellationToken).ConfigureAwait(false);
-        return ids[0];
-    }
+        CancellationToken cancellationToken = default) =>
+        AddOneAsync(transaction, OutboxEvent.Create(topic, key, value, headers), cancellationToken);
+
+    public Task<Guid> ScheduleAsync<TKey, TValue>(
+        DbTransaction transaction, string topic, TKey? key, TValue? value, DeliveryTime due, string? id, Headers? headers,
+        CancellationToken cancellationToken) =>
+        AddOneAsync(transaction, OutboxEvent.CreateScheduled(topic, key, value, due, id, headers), cancellationToken);
+
+    public Task<Guid> CancelScheduledAsync<TKey>(
+        DbTransaction transaction, string topic, TKey key, string id, CancellationToken cancellationToken) =>
+        AddOneAsync(transaction, OutboxEvent.CreateCancellation(topic, key, id), cancellationToken);
+
+    /// <summary>No broker is asked, because the application's transaction is open, and must succeed while the cluster is down.</summary>
+    public string GetScheduleTarget(string topic) => FindScheduleTarget(topic) ?? throw new ArgumentException(
+        $"SLU5216 The outbox doesn't know \"{topic}\" as a schedule topic, so nothing was added. Declare the topic and its target with "
+            + $"AddSluice().AddScheduleTopic(\"{topic}\", target: ...).",
+        nameof(topic));
 
     public async Task<Guid[]> AddAsync(DbTransaction transaction, OutboxEvent[] events, CancellationToken cancellationToken)
     {
@@ -49,15 +67,16 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
         return ids;
     }
 
+    /// <param name="target">The topic from which consumers read the event, and for which it is serialized.</param>
     public async ValueTask<StoredEvent> ToRowAsync<TKey, TValue>(
-        Guid id, string topic, TKey? key, TValue? value, Headers? headers, CancellationToken cancellationToken)
+        Guid id, string topic, string target, TKey? key, TValue? value, Headers? headers, CancellationToken cancellationToken)
     {
         if (NewTopic.FindNameProblem(topic) is { } problem) throw new ArgumentException($"SLU5203 {problem}", nameof(topic));
         if (value is not null && headers is not null) headers = EventHeaders.Retype(headers, headers.ConsumedAs, value.GetType(), value);
         Headers all = Extend(headers, id);
         if (value is not null && !EventClass.Of(value.GetType()).IsRaw && !all.Any(NamesType)) all.AddEventType(value);
-        byte[]? keyBytes = await SerializeAsync(key, new(MessageComponentType.Key, topic, all), cancellationToken).ConfigureAwait(false);
-        byte[]? bytes = await SerializeAsync(value, new(MessageComponentType.Value, topic, all), cancellationToken).ConfigureAwait(false);
+        byte[]? keyBytes = await SerializeAsync(key, new(MessageComponentType.Key, target, all), cancellationToken).ConfigureAwait(false);
+        byte[]? bytes = await SerializeAsync(value, new(MessageComponentType.Value, target, all), cancellationToken).ConfigureAwait(false);
         options.TestClock?.Stamp(all);
         var added = new StoredEvent(topic, keyBytes, bytes, StoredHeaders.Write(all), keyBytes is null ? null : Hash(topic, keyBytes));
         if (added.Size > options.MaxEventBytes)
@@ -93,6 +112,9 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
         byte[] both = [.. Encoding.ASCII.GetBytes(topic), 0, .. key];
         return BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(both));
     }
+
+    private async Task<Guid> AddOneAsync(DbTransaction transaction, OutboxEvent added, CancellationToken cancellationToken) =>
+        (await AddAsync(transaction, [added], cancellationToken).ConfigureAwait(false))[0];
 
     /// <summary>Each is kept, so that it gives its warnings only once.</summary>
     private ISerializer<T> GetSerializer<T>(MessageComponentType component) =>

@@ -46,7 +46,11 @@ public static class SluiceOutboxExtensions
         Add(services => new PollTimer(Get<OutboxOptions>(services).PollInterval));
         Add<IInbox>(services => new Inbox(Get<OutboxOptions>(services)));
         Add<IOutbox>(services => new OutboxWriter(
-            Get<OutboxOptions>(services), Get<SerdeRegistry>(services), Get<PollTimer>(services).Wake, CreateLogger(services)));
+            Get<OutboxOptions>(services), Get<SerdeRegistry>(services), Get<PollTimer>(services).Wake, CreateLogger(services))
+        {
+            Time = Get<KafkaClientOptions>(services).TimeProvider,
+            FindScheduleTarget = Get<ISluiceHost>(services).FindScheduleTarget,
+        });
         Add(services => new TableCreation(Get<OutboxOptions>(services), CreateLogger(services)));
         if (!BuildTools.RunTheHost)
         {

@@ -22,6 +22,8 @@ internal sealed class AttachedServices(HostedClient client) : ISluiceHost
 
     public Task WaitForTopicsAsync(CancellationToken cancellationToken = default) => client.Topics.Ready.WaitAsync(cancellationToken);
 
+    public string? FindScheduleTarget(string topic) => client.Topics.FindScheduleTarget(topic);
+
     public void ReserveTopic(string name) => client.Topics.Reserve(name);
 
     public void Attach(IHostedService service)

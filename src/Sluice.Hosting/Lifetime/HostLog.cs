@@ -25,6 +25,9 @@ internal static partial class HostLog
     [LoggerMessage(9105, LogLevel.Warning, "The listener {Listener} was mapped while the host runs, and reads nothing. Call StartAsync.")]
     public static partial void ListenerWasNotStarted(this ILogger log, string listener);
 
+    [LoggerMessage(9106, LogLevel.Warning, "SLU5109 The topic {Topic} doesn't deliver to {Target}, as the application expects. {Reason}")]
+    public static partial void ScheduleTargetDiffers(this ILogger log, string topic, string target, string reason);
+
     [LoggerMessage(9110, LogLevel.Warning, "The consumers of {Client} have not committed and left their groups before the host stopped.")]
     public static partial void ClosingHasFailed(this ILogger log, string client, Exception cause);
 

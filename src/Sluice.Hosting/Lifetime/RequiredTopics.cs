@@ -7,6 +7,8 @@ namespace Sluice.Hosting.Lifetime;
 /// <summary>Makes sure that the topics of <see cref="ISluiceBuilder.AddTopic"/> exist, also if the cluster comes after the host.</summary>
 internal sealed class RequiredTopics(HostedClient owner, ILogger log)
 {
+    public const string TargetSetting = "sluice.schedule.target";
+
     private static readonly TimeSpan PatienceAtStart = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, bool> _ofListeners = new();
@@ -20,8 +22,12 @@ internal sealed class RequiredTopics(HostedClient owner, ILogger log)
     public string? Problem => _problem;
 
     /// <summary>True if the host sees to it that a topic exists. A record must not create it with the defaults of the cluster.</summary>
-    public bool IsReserved(string name) =>
-        _ofListeners.ContainsKey(name) || (_problem is not null && owner.Builder.Topics.Exists(topic => topic.Name == name));
+    public bool IsReserved(string name) => _ofListeners.ContainsKey(name)
+        || (_problem is not null && owner.Builder.Topics.Exists(topic => topic.Name == name || TargetOf(topic) == name));
+
+    /// <inheritdoc cref="ISluiceHost.FindScheduleTarget"/>
+    public string? FindScheduleTarget(string name) =>
+        owner.Builder.Topics.Where(topic => topic.Name == name).Select(TargetOf).FirstOrDefault(static target => target is not null);
 
     /// <summary>Notes a topic that a listener creates again if it is deleted.</summary>
     public void Reserve(string name) => _ofListeners[name] = true;
@@ -65,6 +71,9 @@ internal sealed class RequiredTopics(HostedClient owner, ILogger log)
         }
     }
 
+    private static string? TargetOf(NewTopic topic) =>
+        topic.Configs?.GetValueOrDefault(TargetSetting) is { Length: > 0 } target ? target : null;
+
     private void OnFailed(string reason)
     {
         if (reason != _problem) log.TopicsAreNotReady(owner.Builder.ConnectionName, reason);
@@ -74,19 +83,34 @@ internal sealed class RequiredTopics(HostedClient owner, ILogger log)
     private async Task EnsureAllAsync(CancellationToken cancellationToken)
     {
         await owner.Client.PingAsync(cancellationToken).ConfigureAwait(false); // Unlike the calls below, it doesn't wait for a broker.
-        foreach (NewTopic topic in owner.Builder.Topics)
+
+        // Schedule topics come last, because their targets may be declared with settings of their own.
+        foreach (NewTopic topic in owner.Builder.Topics.OrderBy(static topic => TargetOf(topic) is not null))
         {
-            if (!owner.Settings.AutoCreateTopics)
-            {
-                await CheckAsync(topic, cancellationToken).ConfigureAwait(false);
-                continue;
-            }
-            bool isNew = await owner.Client.Admin
-                .EnsureTopicAsync(topic.Name, topic.Partitions, topic.ReplicationFactor, topic.Configs, cancellationToken)
-                .ConfigureAwait(false);
-            if (isNew) log.TopicWasCreated(topic.Name);
+            if (!owner.Settings.AutoCreateTopics) await CheckAsync(topic, cancellationToken).ConfigureAwait(false);
+            else if (await CreateAsync(topic, cancellationToken).ConfigureAwait(false)) log.TopicWasCreated(topic.Name);
+            if (TargetOf(topic) is { } target) await CheckTargetAsync(topic.Name, target, cancellationToken).ConfigureAwait(false);
         }
         _ready.TrySetResult();
+    }
+
+    private Task<bool> CreateAsync(NewTopic topic, CancellationToken cancellationToken) => TargetOf(topic) is { } target
+        ? owner.Client.Admin.EnsureScheduleTopicAsync(
+            topic.Name, target, topic.Partitions, topic.ReplicationFactor, topic.Configs, cancellationToken)
+        : owner.Client.Admin.EnsureTopicAsync(topic.Name, topic.Partitions, topic.ReplicationFactor, topic.Configs, cancellationToken);
+
+    /// <summary>An application must be able to start while an operator has paused or redirected the delivery, so that only warns.</summary>
+    private async Task CheckTargetAsync(string name, string declared, CancellationToken cancellationToken)
+    {
+        try
+        {
+            string target = await owner.Client.Admin.GetScheduleTargetAsync(name, cancellationToken).ConfigureAwait(false);
+            if (target != declared) log.ScheduleTargetDiffers(name, declared, $"Its sluice.schedule.target is \"{target}\".");
+        }
+        catch (KafkaException failure) when (failure.Error.Code == ErrorCode.InvalidTopicException)
+        {
+            log.ScheduleTargetDiffers(name, declared, failure.Error.Reason);
+        }
     }
 
     private async Task CheckAsync(NewTopic topic, CancellationToken cancellationToken)

@@ -256,7 +256,7 @@ public sealed class RuleTests : IDisposable
     {
         var writer = new OutboxWriter(_options, SerdeRegistry.Default, () => { }, Log);
 
-        StoredEvent row = await writer.ToRowAsync(Guid.Empty, topic, key, "value", null, Token);
+        StoredEvent row = await writer.ToRowAsync(Guid.Empty, topic, topic, key, "value", null, Token);
 
         Assert.Equal(hash, row.KeyHash);
     }
