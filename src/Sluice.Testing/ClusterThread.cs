@@ -29,7 +29,9 @@ internal sealed class ClusterThread
     public ClusterThread(TestClock clock, Func<bool> carry, Action end)
     {
         (_clock, _carry, _end) = (clock, carry, end);
-        Time = new ManualTimeProvider(clock.GetUtcNow().ToUnixTimeMilliseconds());
+
+        // The first round adds the time that has elapsed so far. If the brokers were ahead of the cluster, they would deliver too early.
+        Time = new ManualTimeProvider((clock.GetUtcNow() - clock.Elapsed).ToUnixTimeMilliseconds());
         Scheduler = new SteppingScheduler(Time, new SystemRandom());
     }
 

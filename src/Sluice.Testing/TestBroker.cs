@@ -112,6 +112,10 @@ public sealed class TestBroker
     /// <summary>Returns the name of a topic, or null if the broker doesn't know it.</summary>
     internal string? FindTopicName(Uuid id) => (_node as Node)?.FindTopicName(id);
 
+    /// <inheritdoc cref="Node.FindNextDeliveries"/>
+    internal IEnumerable<KeyValuePair<string, long>> FindNextDeliveries() =>
+        _isReady && _node is Node node ? node.FindNextDeliveries().AsEnumerable() : [];
+
     /// <summary>Begins a start. Only the thread of the cluster may call it.</summary>
     internal void Start()
     {

@@ -31,6 +31,7 @@ public sealed class TestCluster : IAsyncDisposable
     private readonly TestClock _clock;
     private readonly List<RelayedConnection> _connections = []; // only for the thread of the cluster
     private readonly IdleTime _idleTime;
+    private readonly ScheduledWork _scheduled;
     private readonly LoopbackListeners? _listeners;
     private readonly TlsGateway? _tls;
     private readonly Lazy<KafkaClient> _client;
@@ -54,6 +55,7 @@ public sealed class TestCluster : IAsyncDisposable
         Brokers = [.. Enumerable.Range(1, options.Brokers).Select(id => new TestBroker(this, id))];
         _tls = options.UseTls ? new TlsGateway(Brokers.Select(broker => AddressOf(broker.Id).Host), _clock) : null;
         _client = new Lazy<KafkaClient>(CreateOwnClient);
+        _scheduled = new ScheduledWork(this);
         Thread.Start();
         listeners?.Start(id => ConnectAsync(id, Faults));
     }
@@ -111,6 +113,11 @@ public sealed class TestCluster : IAsyncDisposable
         {
             await cluster.StartBrokersAsync(cluster.Brokers, cancellationToken).ConfigureAwait(false);
             if (options.Topics.Count > 0) await cluster.CreateTopicsAsync(options.Topics, cancellationToken).ConfigureAwait(false);
+            foreach ((string name, string target, int partitions) in options.ScheduleTopics)
+            {
+                await cluster.Client.Admin.EnsureScheduleTopicAsync(name, target, partitions, cancellationToken: cancellationToken)
+                    .ConfigureAwait(false);
+            }
             return cluster;
         }
         catch
@@ -188,7 +195,8 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>
     /// Waits until the outboxes, listeners, tables and streams of all hosts that use this cluster have processed everything, including
-    /// what they send to each other. It skips no time, and doesn't wait for timers or delayed retries that are not due yet.
+    /// what they send to each other and the scheduled records that are due. It skips no time, and doesn't wait for timers, delayed retries
+    /// or scheduled records that are not due yet.
     /// </summary>
     /// <exception cref="TimeoutException">A part is still busy after the timeout, by default 30 seconds. The message names it.</exception>
     public Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
@@ -359,6 +367,7 @@ public sealed class TestCluster : IAsyncDisposable
     {
         // During an outage, clients wait for their timeouts without any request.
         if (!Network.IsWhole || !Brokers.All(static broker => broker.IsServing)) return end;
+        _scheduled.MarkNextDelivery();
         long leapMs = _idleTime.Leap(advance, end);
         Thread.Time.JumpWall(leapMs);
         end -= TimeSpan.FromMilliseconds(leapMs);

@@ -6,6 +6,7 @@ namespace Sluice.Testing;
 public sealed class TestClusterOptions
 {
     private readonly List<NewTopic> _topics = [];
+    private readonly List<(string Name, string Target, int Partitions)> _scheduleTopics = [];
     private readonly Dictionary<string, string> _passwords = [];
 
     /// <summary>
@@ -63,6 +64,8 @@ public sealed class TestClusterOptions
 
     internal IReadOnlyList<NewTopic> Topics => _topics;
 
+    internal IReadOnlyList<(string Name, string Target, int Partitions)> ScheduleTopics => _scheduleTopics;
+
     internal IReadOnlyDictionary<string, string> Passwords => _passwords;
 
     /// <summary>Adds a user, so that clients must log in. There also is a user <c>admin</c>, whose password is <c>admin</c>.</summary>
@@ -78,6 +81,16 @@ public sealed class TestClusterOptions
     public TestClusterOptions Topic(string name, int partitions = 1, short replicationFactor = -1)
     {
         _topics.Add(new NewTopic(name, partitions, replicationFactor));
+        return this;
+    }
+
+    /// <summary>Creates a schedule topic before the cluster is handed over, and its target unless <see cref="Topic"/> does.</summary>
+    /// <param name="name">The topic that takes the records which are delivered later.</param>
+    /// <param name="target">The topic that gets each record when the cluster's clock reaches its due time.</param>
+    /// <param name="partitions">For a new target. The schedule topic gets as many as the target.</param>
+    public TestClusterOptions ScheduleTopic(string name, string target, int partitions = 1)
+    {
+        _scheduleTopics.Add((name, target, partitions));
         return this;
     }
 }

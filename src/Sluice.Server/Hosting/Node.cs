@@ -108,6 +108,12 @@ public sealed class Node : INode
     /// <summary>Returns the name of a topic, or null if the node doesn't know it. Can be called from any thread.</summary>
     public string? FindTopicName(Uuid id) => View.FindTopicName(id);
 
+    /// <summary>
+    /// Returns all schedule topics, each with the time at which this node has to deliver its next record, or with
+    /// <see cref="long.MaxValue"/>. The clock of a test cluster must not leap over such a time. Can be called from any thread.
+    /// </summary>
+    public IReadOnlyDictionary<string, long> FindNextDeliveries() => _parts.Schedules.FindNextDeliveries();
+
     /// <inheritdoc/>
     public void Start(Action onRunning, Action<Exception> onFailed)
     {

@@ -105,6 +105,7 @@ internal sealed class ScheduleCycle
         return new ScheduleReading(_log.Partition.Name, pending?.Count ?? 0, heldCount, replay?.Sender.DeliveredCount ?? 0, lateMs)
         {
             Obstacle = FindLastingObstacle(replay),
+            NextDueMs = pending?.NextDueMs ?? long.MaxValue,
             HoldReason = _held.Reason,
             GrownTarget = _found.Target?.PartitionCount > partitionCount ? _found.Name : null,
         };

@@ -13,6 +13,9 @@ internal sealed record ScheduleReading(TopicPartition Partition, long PendingCou
     /// <summary>Why the partition has delivered nothing for a while, or null.</summary>
     public ScheduleObstacle? Obstacle { get; init; }
 
+    /// <summary>When the next record is due that is not held, or <see cref="long.MaxValue"/>.</summary>
+    public long NextDueMs { get; init; } = long.MaxValue;
+
     /// <summary>Why one of the held records is held, or null.</summary>
     public string? HoldReason { get; init; }
 

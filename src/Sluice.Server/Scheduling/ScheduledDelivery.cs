@@ -1,5 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Health;
+using Sluice.Metadata.Images;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
@@ -62,6 +64,21 @@ internal sealed class ScheduledDelivery(IScheduler scheduler, ScheduleServices s
         List<ScheduleReading> readings;
         lock (_gate) readings = [.. _partitions.Values.Select(static one => one.Reading).OfType<ScheduleReading>()];
         return [.. readings.OrderBy(static one => one.Partition.ToString(), StringComparer.Ordinal)];
+    }
+
+    /// <inheritdoc cref="Hosting.Node.FindNextDeliveries"/>
+    public Dictionary<string, long> FindNextDeliveries()
+    {
+        Dictionary<string, long> dueMs = services.View.Current.Image.Configs.Resources
+            .Where(static one => one.Key.Type == ConfigResourceType.Topic && ScheduleSettings.TargetOf(one.Value) is not null)
+            .ToDictionary(static one => one.Key.Name, static _ => long.MaxValue);
+        foreach (ScheduleReading reading in Read())
+        {
+            string topic = reading.Partition.Topic;
+            if (dueMs.TryGetValue(topic, out long earliestMs)) dueMs[topic] = Math.Min(earliestMs, reading.NextDueMs);
+        }
+
+        return dueMs;
     }
 
     public IEnumerable<NodeFinding> FindProblems() => _lane is null ? [] : ScheduleFindings.Of(Read(), services.View.Current.NodeId);
