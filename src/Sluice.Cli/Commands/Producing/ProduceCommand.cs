@@ -69,6 +69,7 @@ internal sealed class ProduceCommand : FriendlyCommand
 
     private readonly EncodingOptions _encoding = new();
     private readonly SendingOptions _sending = new();
+    private readonly SchedulingOptions _scheduling = new();
 
     public ProduceCommand()
         : base("produce", "Writes records to a topic, one for each line.", SharedFlags.Cluster | SharedFlags.Registry)
@@ -77,7 +78,7 @@ internal sealed class ProduceCommand : FriendlyCommand
         Add(_values);
         Option[] options = [_key, _separator, _headers, _partition, _file, _raw, _json, _tombstone, _count, _template];
         foreach (Option option in options.Append(_sending.Rate).Append(_sending.Compression)) Add(option);
-        foreach (Option option in _encoding.All) Add(option);
+        foreach (Option option in _scheduling.All.Concat(_encoding.All)) Add(option);
         Examples =
         [
             new("Send one record with a key and a header", "sluice produce orders 'two coffees' -k alice -H source:shop"),
@@ -87,6 +88,8 @@ internal sealed class ProduceCommand : FriendlyCommand
             new("Write JSON as Avro or Protobuf", "sluice produce orders '{\"item\":\"tea\"}' --encode"),
             new("Copy a topic with another command", "sluice topic copy orders backup"),
             new("Remove a key from a compacted topic", "sluice produce prices --tombstone -k tea"),
+            new("Deliver a record in 30 minutes", "sluice produce order-timeouts expired -k order-1 --delay 30m --schedule-id unpaid"),
+            new("Cancel that record", "sluice produce order-timeouts -k order-1 --cancel unpaid"),
         ];
     }
 
@@ -102,17 +105,19 @@ internal sealed class ProduceCommand : FriendlyCommand
         RecordMaker maker = ReadForm(run, values);
         double rate = _sending.ReadRate(run);
         await using FileStream? file = run.Get(_file) is { } path and not "-" ? InputFile.Open(path) : null;
-        LineSource source = ChooseSource(run, file);
+        LineSource source = ChooseSource(run, file, maker);
         if (run.Get(_values) is [string only] && Path.HasExtension(only) && File.Exists(only))
             run.Warn($"The record is the text \"{only}\". To send the lines of that file, write --file {only}");
         ChosenCluster cluster = run.ChooseCluster();
         await using KafkaClient client = await _sending.ConnectAsync(run, cluster);
         TopicDescription topic = await client.Admin.FindTopicAsync(maker.Topic);
         topic.SelectPartitions(maker.Partition is { } partition ? [partition] : [], run.Warn);
-        using var schemas = new TargetSchemas(run, cluster, client.Admin, topic.Name);
+        await FindTargetAsync(client.Admin, maker, usesSubjects: (keys.Registered ?? values.Registered) is not null);
+        using var schemas = new TargetSchemas(run, cluster, client.Admin, maker.Target);
         maker.Encoder = new RecordEncoder(topic.Name, schemas.OpenCatalog(_encoding, keys, values), keys, values);
-        if (maker.IsTombstone && keys == FieldEncoding.Unsaid) await WarnOfPlainKeysAsync(run, schemas, topic.Name);
-        if (maker.IsTombstone) source = await AimAsync(run, client, topic, maker, cluster.Properties.Values) ?? source;
+        if (maker.IsTombstone && keys == FieldEncoding.Unsaid) await WarnOfPlainKeysAsync(run, schemas, maker);
+        bool aimsAtKeys = maker is { IsTombstone: true, Schedule: null };
+        if (aimsAtKeys) source = await AimAsync(run, client, topic, maker, cluster.Properties.Values) ?? source;
         ExpiryWatch? expiry = maker.IsJson ? await WatchExpiryAsync(run, client.Admin, topic.Name) : null;
         string endKey = OperatingSystem.IsWindows() ? "Ctrl-Z" : "Ctrl-D";
         if (source.IsTyped) run.Say($"Type {DescribeLine(run)} and press Enter to send it. End with {endKey}.");
@@ -122,9 +127,9 @@ internal sealed class ProduceCommand : FriendlyCommand
             Began = began,
             RecordsPerSecond = rate,
             Expiry = expiry,
-            Partitioning = maker.IsTombstone ? null : PartitionerWatch.Create(run, cluster, client.Admin, topic),
+            Partitioning = aimsAtKeys ? null : PartitionerWatch.Create(run, cluster, client.Admin, topic),
             DoubtsLines = source is { IsTyped: false, Count: null } && !run.Get(_raw) && !maker.IsTombstone && maker.KeySeparator is null,
-            DoubtPlainValue = values == FieldEncoding.Unsaid ? () => DoubtPlainValueAsync(schemas, topic.Name) : null,
+            DoubtPlainValue = values == FieldEncoding.Unsaid ? () => DoubtPlainValueAsync(schemas, maker.Target) : null,
         };
         int code = await sender.SendAsync(source);
         if (code != ExitCode.Ok) await UndoHints.WarnIfDeletedAsync(run, client.Admin, [topic]);
@@ -134,9 +139,24 @@ internal sealed class ProduceCommand : FriendlyCommand
     private static async Task<ExpiryWatch?> WatchExpiryAsync(CommandRun run, IAdminClient admin, string topic) =>
         ExpiryWatch.Create(run, topic, (await admin.DescribeConfigsAsync([ConfigTarget.Topic(topic)]))[0].Value, "leave out \"timestamp\"");
 
-    /// <summary>A tombstone removes only a key with the same bytes.</summary>
-    private static async Task WarnOfPlainKeysAsync(CommandRun run, TargetSchemas schemas, string topic)
+    /// <summary>Records for a schedule topic have the schemas of its target, even if only the topic's own delay schedules them.</summary>
+    private static async Task FindTargetAsync(IAdminClient admin, RecordMaker maker, bool usesSubjects)
     {
+        if (maker.Schedule is null && !usesSubjects) return;
+        try
+        {
+            maker.Target = await admin.GetScheduleTargetAsync(maker.Topic);
+        }
+        catch (KafkaException) when (maker.Schedule is null)
+        {
+            // It is an ordinary topic.
+        }
+    }
+
+    /// <summary>A tombstone removes only a key with the same bytes, and a cancellation finds only such a key.</summary>
+    private static async Task WarnOfPlainKeysAsync(CommandRun run, TargetSchemas schemas, RecordMaker maker)
+    {
+        string topic = maker.Target;
         string subject = SchemaChoice.SubjectOf(topic, MessageComponentType.Key);
         if (await schemas.HasSubjectAsync(MessageComponentType.Key))
             run.Warn($"The keys of \"{topic}\" have a schema, so a plain key removes none of them. Add --key-schema {subject}");
@@ -190,30 +210,45 @@ internal sealed class ProduceCommand : FriendlyCommand
         InputText.AllowOne(("--key", key is not null), ("--key-separator", separator is not null));
         if (separator is "") throw CommandFailedException.Usage("--key-separator must not be empty.");
         if (run.Get(_partition) < 0) throw CommandFailedException.Usage("--partition must be at least 0.");
+        RecordSchedule? schedule = ReadSchedule(run);
+        bool isTombstone = run.Get(_tombstone) || schedule is { IsCancellation: true };
         return new RecordMaker(run.Get(_topic))
         {
+            Schedule = schedule,
             Key = key is null ? null : Encoding.UTF8.GetBytes(key),
             KeySeparator = separator is null ? null : Encoding.UTF8.GetBytes(Backslashes.Replace(separator)),
             Headers = run.Get(_headers) is [_, ..] headers
                 ? new Headers(headers.Select(text => HeaderArgument.Parse(text, run.Warn)))
                 : null,
             Partition = run.Get(_partition),
-            SkipsBlankLines = values.HasSchema && !run.Get(_tombstone),
+            SkipsBlankLines = values.HasSchema && !isTombstone,
             IsJson = run.Get(_json),
-            IsTombstone = run.Get(_tombstone),
+            IsTombstone = isTombstone,
         };
     }
 
-    private LineSource ChooseSource(CommandRun run, FileStream? file)
+    private RecordSchedule? ReadSchedule(CommandRun run)
+    {
+        RecordSchedule? schedule = _scheduling.Read(run);
+        if (schedule is null) return null;
+        bool linesHaveKeys = run.Get(_separator) is not null || run.Get(_json) || run.Get(_tombstone);
+        if (schedule.IsCancellation && (run.Get(_key) is null || linesHaveKeys))
+            throw CommandFailedException.Usage("--cancel takes the key of the pending record from -k KEY, and reads no lines.");
+        if (schedule.NeedsKey && run.Get(_key) is null && !linesHaveKeys)
+            throw CommandFailedException.Usage("--schedule-id needs a key, so that a cancellation reaches the same partition. Add -k KEY.");
+        return schedule;
+    }
+
+    private LineSource ChooseSource(CommandRun run, FileStream? file, RecordMaker maker)
     {
         (string[] values, long? count, string? template) = (run.Get(_values), run.Get(_count), run.Get(_template));
-        string? deletedKey = run.Get(_tombstone) ? run.Get(_key) : null;
+        string? deletedKey = maker.IsTombstone ? run.Get(_key) : null;
         bool isMadeUp = count is not null || template is not null;
         InputText.AllowOne(
             ("VALUE", values.Length > 0),
             ("--file", run.Get(_file) is not null),
             (count is null ? "--template" : "--count", isMadeUp),
-            ("--tombstone with --key", deletedKey is not null));
+            (run.Get(_tombstone) ? "--tombstone with --key" : "--cancel", deletedKey is not null));
         if (count < 0) throw CommandFailedException.Usage("--count must be at least 0.");
         if (isMadeUp && count is null && run.Get(_sending.Rate) is null)
             throw CommandFailedException.Usage("--template needs --count N, or --rate N to go on until Ctrl-C.");

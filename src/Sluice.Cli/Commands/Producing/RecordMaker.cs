@@ -10,7 +10,13 @@ internal sealed class RecordMaker(string topic)
     private readonly JsonRecordReader _json =
         new("Write lines such as {\"key\":\"a\",\"value\":\"b\"}, or leave out --json to send each line as a value.");
 
-    public string Topic => topic;
+    public string Topic { get; } = topic;
+
+    /// <summary>The topic from which consumers read the records. For a schedule topic, that is its target.</summary>
+    public string Target { get; set; } = topic;
+
+    /// <summary>Null unless the flags schedule the records.</summary>
+    public RecordSchedule? Schedule { get; init; }
 
     /// <summary>The key of all records. It replaces those of the lines.</summary>
     public byte[]? Key { get; init; }
@@ -60,6 +66,7 @@ internal sealed class RecordMaker(string topic)
         IgnoredPartition = Key is null && Partition is null && record.Key is not null ? row.Partition : null;
         HasPlainValue = HasPlainValue
             || (record.Value is { } value && !FieldFrames.NamesSchema(value.Span, record.Headers, FieldNames.Value));
+        if (Schedule is not null) record = record with { Headers = Schedule.Mark(record.Headers, hasKey: record.Key is not null) };
         return record with { Partition = Partitions is null ? Partition : Partitions.Dequeue() };
     }
 

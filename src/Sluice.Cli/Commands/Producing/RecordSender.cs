@@ -160,7 +160,9 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
         string details = _delivered == 1 && !_last.Offset.IsSpecial
             ? $"at offset {_last.Offset.Value} of partition {_last.Partition}"
             : $"in {HumanText.FormatDuration(_clock.Elapsed)}";
-        run.Say($"{(run.Terminal.Signal == 0 ? "" : "Stopped. ")}Delivered {Count(_delivered)} to \"{maker.Topic}\" {details}.");
+        string place = $"\"{maker.Topic}\" {details}";
+        string summary = maker.Schedule?.Summarize(_delivered, place, maker.Target) ?? $"Delivered {Count(_delivered)} to {place}.";
+        run.Say(run.Terminal.Signal == 0 ? summary : $"Stopped. {summary}");
         if (_delivered < _accepted)
         {
             string doubt = _doubtful == 0 ? "" : $" The topic may have {HumanText.FormatCount(_doubtful)} of them all the same.";
