@@ -7,12 +7,21 @@ namespace Sluice.Scheduling;
 /// Remembers the targets of schedule topics for a few seconds. A broker takes the headers of scheduling for ordinary ones if the topic has
 /// no target, so only this check keeps a producer from writing records that nobody delivers.
 /// </summary>
-internal sealed class ScheduleTargets(ClientRuntime runtime, IAdminClient admin)
+/// <param name="runtime">The settings and the clock.</param>
+/// <param name="admin">Asks for the targets.</param>
+/// <param name="maxBlock">The producer's <c>max.block.ms</c>, which limits a lookup as it limits the wait for metadata.</param>
+internal sealed class ScheduleTargets(ClientRuntime runtime, IAdminClient admin, TimeSpan maxBlock)
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
 
+    /// <summary>A producer that may hardly block would otherwise fail whenever a target has to be asked for again.</summary>
+    private static readonly TimeSpan ShortestLimit = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<string, (string Target, TimeSpan FoundAt)> _known = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<Task>> _lookups = new(StringComparer.Ordinal);
+
+    private IAdminClient LimitedAdmin =>
+        field ??= admin.WithSilenceLimit(Durations.Max(Durations.Min(maxBlock, runtime.Settings.ApiTimeout), ShortestLimit));
 
     public bool IsCurrent(string topic) => _known.TryGetValue(topic, out var known) && runtime.Uptime - known.FoundAt < MaxAge;
 
@@ -36,7 +45,7 @@ internal sealed class ScheduleTargets(ClientRuntime runtime, IAdminClient admin)
     {
         try
         {
-            _known[topic] = (await admin.GetScheduleTargetAsync(topic).Stay(), runtime.Uptime);
+            _known[topic] = (await LimitedAdmin.GetScheduleTargetAsync(topic).Stay(), runtime.Uptime);
         }
         finally
         {

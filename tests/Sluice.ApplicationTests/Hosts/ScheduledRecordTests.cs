@@ -100,6 +100,21 @@ public sealed class ScheduledRecordTests : TestHost
     }
 
     [Fact]
+    public async Task During_an_outage_a_producer_looks_for_the_target_no_longer_than_it_may_block()
+    {
+        TestCluster cluster = await StartAsync();
+        await using KafkaClient kafka = cluster.CreateClient();
+        await using IProducer<string, int> producer = kafka.CreateProducer<string, int>(new ProducerConfig { MaxBlockMs = 2_000 });
+        await cluster.Brokers[0].StopAsync(Token);
+        DateTimeOffset start = cluster.Time.GetUtcNow();
+
+        Task call = producer.ScheduleAsync("later", "k", 1, HalfAnHour, cancellationToken: Token).AsTask();
+
+        await Assert.ThrowsAnyAsync<KafkaException>(() => call);
+        Assert.InRange(cluster.Time.GetUtcNow() - start, TimeSpan.Zero, TimeSpan.FromSeconds(45));
+    }
+
+    [Fact]
     public async Task An_id_needs_a_key_and_a_time_must_be_possible()
     {
         await using var kafka = new KafkaClient("nobody.invalid:1");
