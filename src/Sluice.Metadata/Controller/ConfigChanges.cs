@@ -209,7 +209,12 @@ internal sealed class ConfigChanges(ControllerView view, bool isDirect, Func<str
         SortedDictionary<string, string?> changes, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         if (changes.Count == 0) return ApiError.None;
-        if (resource.Type == ConfigResourceType.Topic) ScheduleSettings.AddRequired(before, changes);
+        if (resource.Type == ConfigResourceType.Topic)
+        {
+            ScheduleSettings.AddRequired(before, changes);
+            ScheduleSettings.MarkPause(before, changes);
+        }
+
         ImmutableSortedDictionary<string, string>.Builder after = before.ToBuilder();
         foreach ((string name, string? value) in changes)
         {

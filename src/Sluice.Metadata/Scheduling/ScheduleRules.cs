@@ -104,7 +104,11 @@ internal sealed class ScheduleRules(ControllerView view, Func<string, bool>? may
             ? accepted.Partitions
             : view.Image.Topics.Find(target)?.Partitions.Length;
         if (ofTarget is null) return Refuse($"The target {target} of the schedule topic {topic} doesn't exist. Create the target first.");
-        return ofTarget == partitions ? ApiError.None : Refuse(string.Create(
+
+        // A paused topic or a standby must be able to deliver its pending records although the target has grown. If the topic had to grow
+        // too, cancellations would miss the partitions of their records.
+        bool isResumed = ScheduleSettings.IsPaused(view.Image.Configs.Of(ConfigResource.Topic(topic)));
+        return ofTarget == partitions || (isResumed && ofTarget > partitions) ? ApiError.None : Refuse(string.Create(
             CultureInfo.InvariantCulture,
             $"The schedule topic {topic} has {partitions} partition(s), but its target {target} has {ofTarget}. "
             + $"Both need equally many, because a record is delivered to the partition with the same number."));

@@ -27,6 +27,10 @@ internal static class ScheduleSettings
     /// <summary>Returns the topic that a value of <see cref="Target"/> names, or null if the value is empty.</summary>
     public static string? ReadTarget(string? value) => value?.Trim() is { Length: > 0 } target ? target : null;
 
+    /// <summary>Returns true for a paused schedule topic or a standby, which have a delay or an empty target.</summary>
+    public static bool IsPaused(IReadOnlyDictionary<string, string> settings) =>
+        TargetOf(settings) is null && (settings.ContainsKey(Delay) || settings.ContainsKey(Target));
+
     public static bool IsRequired(string name) => Required.Any(setting => setting.Name == name);
 
     /// <summary>
@@ -46,6 +50,17 @@ internal static class ScheduleSettings
             bool keepsPolicy = !isNamed && name == CleanupPolicy && before.ContainsKey(name);
             if (requested is null && !keepsPolicy) changes[name] = value;
         }
+    }
+
+    /// <summary>
+    /// Lets a change that pauses a schedule topic store the <see cref="Delay"/>, even if that is the default. The setting tells the
+    /// controller, the mirror and the tools that the topic may have pending records.
+    /// </summary>
+    public static void MarkPause(IReadOnlyDictionary<string, string> before, IDictionary<string, string?> changes)
+    {
+        bool losesTarget = TargetOf(before) is not null && changes.TryGetValue(Target, out string? target) && ReadTarget(target) is null;
+        string? delay = changes.TryGetValue(Delay, out string? requested) ? requested : before.GetValueOrDefault(Delay);
+        if (losesTarget && delay is null) changes[Delay] = "0";
     }
 
     /// <summary>Returns why a schedule topic with these valid settings of its own could lose pending records, or null.</summary>

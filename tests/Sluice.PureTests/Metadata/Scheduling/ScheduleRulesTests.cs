@@ -17,6 +17,7 @@ namespace Sluice.Tests.Metadata.Scheduling;
 public sealed class ScheduleRulesTests
 {
     private const string Stored = "cleanup.policy=delete retention.bytes=-1 retention.ms=-1";
+    private const string Paused = $"{Stored} {ScheduleSettings.Delay}=0";
 
     private readonly ControllerHarness _cluster = new(new Dictionary<string, string>
     {
@@ -107,9 +108,9 @@ public sealed class ScheduleRulesTests
     }
 
     [Theory]
-    [InlineData(false, "to", Stored)]
-    [InlineData(false, "to=", $"{Stored} to=")]
-    [InlineData(true, "", Stored)]
+    [InlineData(false, "to", Paused)]
+    [InlineData(false, "to=", $"{Paused} to=")]
+    [InlineData(true, "", Paused)]
     [InlineData(true, "to=due", $"{Stored} to=due")]
     [InlineData(true, "to=a", $"{Stored} to=a")]
     public void Neither_a_pause_nor_replacing_all_settings_ends_the_unlimited_retention(bool replaces, string change, string left)
@@ -128,6 +129,16 @@ public sealed class ScheduleRulesTests
 
         Assert.Equal(ErrorCode.None, Grow("later"));
         Assert.False(Alter("later", "retention.ms=1000").IsFailure);
+    }
+
+    [Fact]
+    public void Only_a_paused_schedule_topic_can_get_a_target_that_has_grown()
+    {
+        Grow("due");
+        Alter("later", "to");
+
+        Assert.True(Alter("a", "to=due").IsFailure);
+        Assert.False(Alter("later", "to=due").IsFailure);
     }
 
     [Fact]
