@@ -230,8 +230,8 @@ public sealed class KafkaClient : IAsyncDisposable, IDisposable
         return new TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(OpenConsumer(settings, consumerOptions), output, _runtime);
     }
 
-    private ProducerCore OpenProducer(ProducerSettings settings, PartitionerDelegate? partitioner) => _producers.Open(
-        () => new ProducerCore(settings, _runtime, _metadata, partitioner) { Schedules = new(_runtime, Admin, settings.MaxBlock) });
+    private ProducerCore OpenProducer(ProducerSettings settings, PartitionerDelegate? partitioner) =>
+        _producers.Open(() => new ProducerCore(settings, _runtime, _metadata, Admin, partitioner));
 
     private Consumer<TKey, TValue> OpenConsumer<TKey, TValue>(ConsumerSettings settings, ConsumerOptions<TKey, TValue>? options) =>
         _consumers.Open(() => new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options));

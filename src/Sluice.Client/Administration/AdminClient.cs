@@ -1,7 +1,7 @@
 namespace Sluice.Administration;
 
 /// <summary>Passes each call on to the class for its subject.</summary>
-internal sealed class AdminClient : SecurityAdminClient, IAdminClient
+internal sealed class AdminClient : QuorumAdminClient, IAdminClient
 {
     private readonly TopicAdmin _topics;
     private readonly DeletedTopicAdmin _deletedTopics;
@@ -16,7 +16,6 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     private readonly GroupLagAdmin _lags;
     private readonly OffsetResetPlanner _resets;
     private readonly ClusterAdmin _cluster;
-    private readonly QuorumAdmin _quorum;
     private readonly TransactionAdmin _transactions;
     private readonly ActivityAdmin _activity;
     private readonly ScheduleAdmin _schedules;
@@ -36,7 +35,6 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
         _lags = new GroupLagAdmin(calls, requests);
         _resets = new OffsetResetPlanner(this);
         _cluster = new ClusterAdmin(calls, requests);
-        _quorum = new QuorumAdmin(calls, requests);
         _transactions = new TransactionAdmin(calls, requests);
         _activity = new ActivityAdmin(calls, requests);
         _schedules = new ScheduleAdmin(calls, requests);
@@ -289,16 +287,6 @@ internal sealed class AdminClient : SecurityAdminClient, IAdminClient
     public Task UpdateFeaturesAsync(
         IReadOnlyDictionary<string, short> levels, FeatureChange change, bool validateOnly, CancellationToken cancellationToken) =>
         _cluster.UpdateFeaturesAsync(levels, change, validateOnly, cancellationToken);
-
-    public Task<MetadataQuorum> DescribeMetadataQuorumAsync(CancellationToken cancellationToken) =>
-        _quorum.DescribeMetadataQuorumAsync(cancellationToken);
-
-    public Task AddVoterAsync(
-        int controller, Uuid directoryId, IEnumerable<NodeEndpoint> endpoints, CancellationToken cancellationToken) =>
-        _quorum.AddVoterAsync(controller, directoryId, endpoints, cancellationToken);
-
-    public Task RemoveVoterAsync(int controller, Uuid directoryId, CancellationToken cancellationToken) =>
-        _quorum.RemoveVoterAsync(controller, directoryId, cancellationToken);
 
     public Task<IReadOnlyList<TransactionListing>> ListTransactionsAsync(TransactionFilter? filter, CancellationToken cancellationToken) =>
         _transactions.ListTransactionsAsync(filter ?? new TransactionFilter(), cancellationToken);

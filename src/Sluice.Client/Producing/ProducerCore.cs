@@ -34,12 +34,14 @@ internal sealed class ProducerCore : IOpenClient
     private readonly Promise _closed = new();
     private bool _isDisposed;
 
-    public ProducerCore(ProducerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, PartitionerDelegate? partitioner)
+    public ProducerCore(
+        ProducerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, IAdminClient admin, PartitionerDelegate? partitioner)
     {
         _settings = settings;
         Runtime = runtime with { Settings = settings };
         _metadata = metadata;
         _partitioner = partitioner;
+        Schedules = new ScheduleTargets(runtime, admin, settings.MaxBlock);
         _idleTime = Durations.Max(Durations.Min(settings.MetadataMaxAge, settings.MetadataMaxIdle), ShortestIdleTime);
         _records = new RecordAccumulator(settings, Runtime);
         _sender = new Sender(settings, Runtime, metadata, _records, _unobserved);
@@ -53,7 +55,7 @@ internal sealed class ProducerCore : IOpenClient
 
     public ClusterMetadata Metadata => _metadata;
 
-    public required ScheduleTargets Schedules { get; init; }
+    public ScheduleTargets Schedules { get; }
 
     /// <summary>Null without a transactional id.</summary>
     public TransactionSession? Transactions { get; }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Sluice.Producing;
 
 namespace Sluice.Scheduling;
@@ -6,6 +7,7 @@ namespace Sluice.Scheduling;
 /// Sends the scheduled records and the cancellations of a producer. Both kinds go through the producer's own batches and its serializer of
 /// keys, so a cancellation reaches the partition of its record, and comes after that record.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Both producers only borrow the core, which its own producer closes.")]
 internal sealed class RecordScheduler<TKey, TValue>(ProducerCore core, ISerializer<TKey> keys, ISerializer<TValue> values)
 {
     private readonly Producer<TKey, TValue> _records = new(core, keys, values, schedules: true);

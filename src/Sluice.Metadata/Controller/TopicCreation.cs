@@ -53,7 +53,7 @@ internal static class TopicCreation
             return Refusal(topic.Name, new(ErrorCode.InvalidConfig, $"Null value not supported for topic configs: {valueless.Name}"));
         Dictionary<string, string> configs = new(StringComparer.Ordinal);
         foreach (CreateTopicsRequestConfig config in topic.Configs) configs[config.Name] = config.Value!;
-        ScheduleSettings.AddRequired(before: ImmutableDictionary<string, string>.Empty, configs!);
+        ScheduleSettings.AddRequired(before: ImmutableSortedDictionary<string, string>.Empty, configs!);
         if (ConfigChangeValidation.Check(SettingScope.Topic, configs, view.Layers) is { IsFailure: true } invalid)
             return Refusal(topic.Name, invalid);
         error = topic.Assignments.Count > 0

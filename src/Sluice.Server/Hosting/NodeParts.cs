@@ -69,12 +69,7 @@ internal sealed class NodeParts
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
         Schedules = NodeCoordinators.CreateSchedules(settings, seams, this, events.OnLaneFailed);
         Ends = NodeCoordinators.CreateEndRequests(settings, seams, this);
-        if (settings.IsController)
-        {
-            Controllers = new ControllerNetwork(
-                seams, View, Metadata, Vitals, Network.Quotas, seams.Descriptors.ForControllers, events.OnLaneFailed);
-        }
-
+        if (settings.IsController) Controllers = CreateControllers(events);
         UseLoops();
     }
 
@@ -221,6 +216,9 @@ internal sealed class NodeParts
 
     private PublishedView CreateView(LogDirectories directories, NodeEvents events) => new(
         BrokerView.AtStart(_settings, _seams, directories.ClusterId, events.OnLaneFailed) with { Certificates = Security.Certificates });
+
+    private ControllerNetwork CreateControllers(NodeEvents events) =>
+        new(_seams, View, Metadata, Vitals, Network.Quotas, _seams.Descriptors.ForControllers, events.OnLaneFailed);
 
     private void AddFlushers(LogDirectories directories, NodeEvents events)
     {
