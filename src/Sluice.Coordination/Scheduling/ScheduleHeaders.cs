@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text;
 using Sluice.Base;
 using Sluice.Protocol.Records;
 
@@ -25,6 +26,10 @@ internal ref struct ScheduleHeaders
     private const string IdWithoutKey =
         "A record with the header sluice-schedule-id or sluice-schedule-cancel needs a key, so that all records with the same id reach "
         + "the same partition.";
+
+    private const string Misspelt =
+        "The name of a header resembles those of scheduling, but is none of them, so the record would be delivered without its effect. "
+        + "Write sluice-deliver-at, sluice-schedule-id or sluice-schedule-cancel, in lower case.";
 
     private const string EmptyId = "The header sluice-schedule-id or sluice-schedule-cancel has no value. Its value must be the id.";
     private const string UnreadableOffset = "The header sluice-schedule-cancel-offset must have an offset as its value, written as text.";
@@ -84,9 +89,15 @@ internal ref struct ScheduleHeaders
     {
         var result = new ScheduleHeaders { DueMs = DueTime.Never, CancelledOffset = -1 };
         int headerBytes = record.HeaderBytes.Length;
+        bool hasMisspeltName = false;
         for (RecordHeaderReader headers = record.Headers; headers.Read();)
         {
-            if (!IsScheduling(headers.Key)) continue;
+            if (!IsScheduling(headers.Key))
+            {
+                hasMisspeltName |= ResemblesScheduling(headers.Key);
+                continue;
+            }
+
             result.Take(headers.Key, headers.Value);
             headerBytes -= SizeOf(headers.Key) + SizeOf(headers.Value);
         }
@@ -94,12 +105,28 @@ internal ref struct ScheduleHeaders
         result.DeliveredBatchBytes = RecordBatchHeader.Size + RecordOverhead + SizeOf(record.Key) + SizeOf(record.Value)
             + Varint.SizeOfInt32(record.HeaderCount) + headerBytes;
         result.Interpret(record.KeyIsNull, appendTimeMs ?? record.Timestamp, delayMs);
+        if (hasMisspeltName) result.Refusal ??= Misspelt;
         return result;
     }
 
     /// <summary>Returns true for the headers that a delivered record doesn't have.</summary>
     public static bool IsScheduling(ReadOnlySpan<byte> name) => name.StartsWith("sluice-"u8)
         && (name.SequenceEqual(DeliverAtName) || name.SequenceEqual(IdName) || KindOf(name) != ScheduleRecordKind.Scheduled);
+
+    /// <summary>
+    /// Most clients write the names by hand. With a misspelt time, a record would be due at once, and a misspelt cancellation would reach
+    /// the target as a tombstone. Other names that begin with "sluice", such as those of retries, belong to the user's record.
+    /// </summary>
+    private static bool ResemblesScheduling(ReadOnlySpan<byte> name)
+    {
+        if (!BeginsWith(name, "sluice"u8)) return false;
+        ReadOnlySpan<byte> rest = name["sluice".Length..].TrimStart("-_."u8);
+        return BeginsWith(rest, "deliver"u8) || BeginsWith(rest, "delay"u8)
+            || BeginsWith(rest, "schedul"u8) || BeginsWith(rest, "cancel"u8);
+
+        static bool BeginsWith(ReadOnlySpan<byte> text, ReadOnlySpan<byte> word) =>
+            text.Length >= word.Length && Ascii.EqualsIgnoreCase(text[..word.Length], word);
+    }
 
     private static ScheduleRecordKind KindOf(ReadOnlySpan<byte> name)
     {

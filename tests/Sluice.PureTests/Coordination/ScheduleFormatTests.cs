@@ -37,6 +37,25 @@ public sealed class ScheduleFormatTests
     [InlineData("sluice-deliver-at=-1")]
     public void A_record_with_an_unusable_time_is_never_due(string headers) => Assert.Equal(DueTime.Never, ReadDueMs(headers));
 
+    [Theory]
+    [InlineData("sluice-deliver_at", true)]
+    [InlineData("Sluice-Deliver-At", true)]
+    [InlineData("sluice_schedule_id", true)]
+    [InlineData("sluice.schedule.delay.ms", true)]
+    [InlineData("sluice-delay", true)]
+    [InlineData("sluice-cancel", true)]
+    [InlineData("sluice-schedule-id", false)]
+    [InlineData("sluice-retry-due", false)]
+    [InlineData("sluice", false)]
+    [InlineData("deliver-at", false)]
+    public void A_producer_may_not_write_a_header_whose_name_only_resembles_those_of_scheduling(string name, bool isRefused)
+    {
+        RecordReader record = ScheduleRecords.Open(ScheduleRecords.Batch("k", "v", $"{name}=1"), out _);
+        Assert.True(record.Read());
+
+        Assert.Equal(isRefused, ScheduleHeaders.Read(in record, delayMs: 0).Refusal is not null);
+    }
+
     [Fact]
     public void The_delay_applies_only_without_a_header_and_the_last_header_counts()
     {
