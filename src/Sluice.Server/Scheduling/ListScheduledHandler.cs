@@ -34,6 +34,7 @@ internal sealed class ListScheduledHandler(Func<ScheduledDelivery> delivery) : R
                 if (error == ErrorCode.None && !asked.TryAdd(partition!, result)) error = ErrorCode.InvalidRequest;
                 result.ErrorCode = (short)error;
                 if (error == ErrorCode.InvalidTopicException) result.ErrorMessage = "The topic has no sluice.schedule.target.";
+                if (!isAllowed) result.ErrorMessage = "That needs the permission Read on the schedule topic.";
             }
         }
 

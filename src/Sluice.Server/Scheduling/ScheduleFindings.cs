@@ -23,7 +23,8 @@ internal static class ScheduleFindings
                 "schedule-held", nodeId, IsProblem: true,
                 $"Scheduled records in {holder.Partition}{AndOthers(held)} can't be delivered ({count} in all). {holder.HoldReason}",
                 "These records stay pending. Other records are delivered as usual.",
-                $"Find them with 'sluice schedule list {holder.Partition.Topic}'. Then change the target's settings, or cancel them.");
+                $"Find them with 'sluice schedule list {holder.Partition.Topic} --held'. "
+                + "Then change the target's settings, or cancel them.");
         }
 
         if (Select(static one => one.GrownTarget is not null) is [var smaller, ..])

@@ -29,6 +29,7 @@ public sealed class ScheduleCommandTests
         await cluster.ExpectAsync("schedule cancel later -k ann --id a --dry-run", 0, "Would cancel");
         await cluster.ExpectAsync("schedule cancel later -k ann --id a --yes", 0, "offset 0 of partition 0.", "offset 0 of partition 1.");
         await cluster.ExpectAsync("schedule cancel later -k ann --id a --yes", ExitCode.NotFound, "No such record is pending");
+        await cluster.ExpectAsync("schedule cancel later -k 7 --id a --yes", ExitCode.NotFound, "stored as text", "list later --id a");
         await cluster.ExpectAsync("schedule list later -k ann", 0, "No pending record matches.");
         await cluster.ExpectAsync("schedule list later -k bob -o jsonl", 0, "\"value\":\"rice\"");
         await cluster.ExpectAsync("schedule cancel later -p 1 --offset 1 --yes", 0, "Cancelled");
@@ -100,6 +101,7 @@ public sealed class ScheduleCommandTests
         await using TestCluster cluster = await StartAsync();
         await cluster.ExpectAsync("produce later tea -p 0 -H sluice-deliver-at=soon", 0);
 
+        await cluster.ExpectAsync("topic alter orders -c sluice.schedule.delay.ms=30m", 0, "delays nothing without");
         await cluster.ExpectAsync(SetTarget, 0, "The existing records of \"later\" are scheduled too.");
         await cluster.ExpectAsync("schedule list later --held", 0, "\theld\t", "sluice-deliver-at is unreadable");
         await cluster.ExpectAsync("topic describe later -o json", 0, "\"scheduleTarget\": \"orders\"");

@@ -1,5 +1,6 @@
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
+using Sluice.Metadata.Scheduling;
 
 namespace Sluice.Cli.Commands.Configs;
 
@@ -21,6 +22,10 @@ internal static class IdleSettings
         {
             if (FindDoubt(change.Name, long.TryParse(change.Value, out long number) ? number : -1, Find, replicas) is { } doubt)
                 yield return $"{change.Name} {doubt}";
+
+            // Brokers don't list a target that is not set. So this rule is not in FindDoubt, where a missing value is merely unknown.
+            if (change.Name == ScheduleSettings.Delay && number > 0 && ScheduleSettings.ReadTarget(Find(ScheduleSettings.Target)) is null)
+                yield return $"{change.Name} delays nothing without {ScheduleSettings.Target}. Set both on the schedule topic.";
         }
 
         string? Find(string name) =>

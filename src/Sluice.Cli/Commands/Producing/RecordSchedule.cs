@@ -34,7 +34,9 @@ internal sealed class RecordSchedule(DeliveryTime? due, string? id, bool isCance
     {
         if (isCancellation) return $"Sent {HumanText.FormatCount(count, "cancellation")} to {place}.";
         string summary = $"Scheduled {HumanText.FormatCount(count, "record")} in {place}.";
-        if (count == 0 || _lastDueMs is not { } dueMs) return summary;
+        if (count == 0) return summary;
+        if (_lastDueMs is not { } dueMs)
+            return $"{summary} Without --delay or --deliver-at, a record is due at once, unless a header or the topic sets a delay.";
         string time = UnitText.FormatTime(DateTimeOffset.FromUnixTimeMilliseconds(dueMs));
         return $"{summary} {(count == 1 ? "It" : "The last one")} is due in \"{target}\" at {time}.";
     }

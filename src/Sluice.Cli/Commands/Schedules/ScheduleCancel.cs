@@ -40,7 +40,12 @@ internal sealed class ScheduleCancel : FriendlyCommand
         await ScheduleOptions.CheckAsync(client.Admin, topic, filter);
         var canceller = new ScheduleCanceller(client.Admin, topic, filter, run.Terminal.Time);
         ScheduledRecords found = await canceller.FindAsync(CancellationToken.None);
-        if (found.Records.Count == 0) return Report(run, await canceller.ExplainAbsenceAsync(found, CancellationToken.None));
+        if (found.Records.Count == 0)
+        {
+            CancelResult absence = await canceller.ExplainAbsenceAsync(found, CancellationToken.None);
+            return Report(run, filter.Id is { } id ? absence with { Message = $"{absence.Message}\n{AdviseOnKeys(topic, id)}" } : absence);
+        }
+
         string records = string.Join(", and ", found.Records.Select(Describe));
         if (run.IsDryRun) return run.Finish($"Would cancel {records}.");
         run.Confirm($"This cancels {records}. It cannot be undone.");
@@ -53,6 +58,11 @@ internal sealed class ScheduleCancel : FriendlyCommand
 
         async Task ProduceAsync(ProducerRecord<byte[]?, byte[]?> cancellation) => await producer.ProduceAsync(cancellation);
     }
+
+    /// <summary>Without this advice, a user would take a record with a binary key for gone, although it will be delivered.</summary>
+    private static string AdviseOnKeys(string topic, string id) =>
+        "--key finds only keys that are stored as text. If your keys have a schema or are numbers, cancel by --partition and --offset.\n"
+        + $"To see those: sluice schedule list {topic} --id {ShellWords.QuotePath(id)}";
 
     private static string Describe(ScheduledRecord record) =>
         ScheduleCanceller.Describe(record) + (record.DueAt is { } due ? $", which is due at {HumanText.FormatTime(due)}" : "");
