@@ -112,12 +112,7 @@ public sealed class TestCluster : IAsyncDisposable
         try
         {
             await cluster.StartBrokersAsync(cluster.Brokers, cancellationToken).ConfigureAwait(false);
-            if (options.Topics.Count > 0) await cluster.CreateTopicsAsync(options.Topics, cancellationToken).ConfigureAwait(false);
-            foreach ((string name, string target, int partitions) in options.ScheduleTopics)
-            {
-                await cluster.Client.Admin.EnsureScheduleTopicAsync(name, target, partitions, cancellationToken: cancellationToken)
-                    .ConfigureAwait(false);
-            }
+            await TopicSetup.CreateDeclaredAsync(cluster, cancellationToken).ConfigureAwait(false);
             return cluster;
         }
         catch
@@ -177,7 +172,7 @@ public sealed class TestCluster : IAsyncDisposable
         int number = Interlocked.Increment(ref _createdTopics);
         string start = string.Concat(test.Take(MaxTopicChars).Select(static c => char.IsAsciiLetterOrDigit(c) ? c : '_'));
         string name = string.Create(CultureInfo.InvariantCulture, $"{start}-{number}");
-        await CreateTopicsAsync([new NewTopic(name, partitions)], CancellationToken.None).ConfigureAwait(false);
+        await TopicSetup.CreateAsync(this, [new NewTopic(name, partitions)], CancellationToken.None).ConfigureAwait(false);
         return name;
     }
 
@@ -398,11 +393,4 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Waits until everything has begun that waits for a thread of the pool now.</summary>
     private static Task WaitForPoolAsync() => Task.Factory.StartNew(
         static () => { }, CancellationToken.None, TaskCreationOptions.PreferFairness, TaskScheduler.Default);
-
-    private async Task CreateTopicsAsync(IReadOnlyList<NewTopic> topics, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<AdminResult<string, CreatedTopic>> results =
-            await Client.Admin.CreateTopicsAsync(topics, cancellationToken: cancellationToken).ConfigureAwait(false);
-        foreach (AdminResult<string, CreatedTopic> result in results) result.EnsureSuccess();
-    }
 }

@@ -99,6 +99,12 @@ internal static class Matrix
         new ShareCell("share-1k", 1000, 16 << 10, 4_000, MaxRecords: 500) { Counted = "records" },
         new ShareCell("share-single", 1000, 1024, 1_000, MaxRecords: 1) { Counted = "records" },
         new ShareCell("share-cluster", 100, 16 << 10, 2_000, MaxRecords: 500) { Counted = "records", Nodes = 3 },
+        .. ListClusterCells(),
+    ];
+
+    /// <summary>The cells with three nodes, and then those with many partitions.</summary>
+    private static Cell[] ListClusterCells() =>
+    [
         // Three JVMs that share the cores compile for longer than the usual warm-up, so it has a least number of requests.
         new ClosedLoopCell("cluster-produce-1k", false, 1024, 9, 5, 10_000) { Nodes = 3, Partitions = 9, WarmRequests = 80_000 },
         new ClosedLoopCell("cluster-produce-16k", false, 16 << 10, 9, 5, 6 << 10) { Nodes = 3, Partitions = 9, WarmRequests = 12 << 10 },

@@ -1,8 +1,6 @@
 using Sluice.Cli.Engines.Backups;
 using Sluice.CliTests.Mirroring.Rules;
 using Sluice.CliTests.UnderTraffic;
-using Sluice.Metadata.Records;
-using Sluice.Metadata.Snapshots;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Tests.Client.Consuming.Groups;
@@ -12,8 +10,8 @@ namespace Sluice.CliTests.Backups.Rules;
 /// <summary>Answers a backup's requests about the schemas, the topic t and the producer 1. Tests change them between requests.</summary>
 internal sealed class PlayedCluster : IDisposable
 {
+    public const string ScheduleName = "t-later";
     private const string Id = "played";
-    private const string ScheduleName = "t-later";
 
     private readonly FakeBroker _broker = new();
     private readonly KafkaClient _client;
@@ -43,7 +41,7 @@ internal sealed class PlayedCluster : IDisposable
         {
             ClusterId = BrokerClusterId,
             Brokers = [new() { BrokerId = 1, Host = "broker", Port = 1 }],
-            Metadata = [.. SnapshotFormat.Write(new SnapshotContent(0, null, [.. ListMetadata()]), 0, 0).SelectMany(batch => batch)],
+            Metadata = PlayedMetadata.Export(_broker, Leader),
             MetadataEndOffset = BrokerMetadataEnd,
         });
         _client = new KafkaClient(new ClientConfig { BootstrapServers = "broker:1" }, new() { Dial = _broker.DialAsync });
@@ -138,23 +136,6 @@ internal sealed class PlayedCluster : IDisposable
         TransactionDescription described = Producer;
         OnDescribed?.Invoke(++_descriptions);
         return new("p", described);
-    }
-
-    private IEnumerable<MetadataRecord> ListMetadata()
-    {
-        foreach ((int index, (string topic, int partitions)) in _broker.Topics.Index())
-        {
-            Uuid id = FakeBroker.IdOf(index);
-            yield return MetadataRecord.V0(new TopicRecord { Name = topic, TopicId = id });
-            var target = new ConfigRecord { ResourceType = 2, ResourceName = topic, Name = "sluice.schedule.target", Value = "t" };
-            if (topic == ScheduleName) yield return MetadataRecord.V0(target);
-            for (int i = 0; i < partitions; i++)
-            {
-                int leader = topic == "t" && i == 0 ? Leader : 1;
-                yield return MetadataRecord.V0(
-                    new PartitionRecord { TopicId = id, PartitionId = i, Replicas = [1], Isr = [1], Leader = leader, LeaderEpoch = 0 });
-            }
-        }
     }
 
     private ListOffsetsResponseTopic ListOffsets(ListOffsetsRequestTopic topic)

@@ -6,7 +6,7 @@ using Xunit;
 namespace Sluice.Tests.Server.Network;
 
 /// <summary>Responses on their way through an <see cref="OutputQueue"/> and TLS to a socket that doesn't take them at once.</summary>
-public sealed class TlsOutputTests
+public sealed class TlsOutputTests : IDisposable
 {
     private const int TurnBytes = 1 << 20;
     private const int HeadBytes = 80;
@@ -15,6 +15,8 @@ public sealed class TlsOutputTests
     private static readonly byte[] Response = ContentFile.Content[..(HeadBytes + RegionBytes)];
 
     private readonly ContentFile _file = new(descriptor: 7) { IsCold = true };
+
+    public void Dispose() => _file.Dispose();
 
     [Fact]
     public void Wherever_the_socket_becomes_full_the_response_arrives_intact_and_its_file_is_read_once()
