@@ -129,7 +129,11 @@ internal sealed class PartitionScheduler : LaneTimer, ILaneWork
         _listings.RemoveRange(0, listings);
 
         Instant next = _cycle.Act(replay, goal, timeMs, ReadTime());
-        if (next <= _lane.Now || _listings.Count > 0) Wake();
+
+        // The copies of trimming would displace a plan again and again.
+        bool mayPrepare = _cycle.Obstacle is null && !replay.Trimming.IsCopying;
+        bool isPreparing = mayPrepare && replay.Records.Prepare(replay.State.Pending, timeMs);
+        if (next <= _lane.Now || isPreparing || _listings.Count > 0) Wake();
         else if (next == Instant.Never) _lane.Disarm(this);
         else _lane.Arm(this, Instant.Min(next, NextWholeSleep()));
 

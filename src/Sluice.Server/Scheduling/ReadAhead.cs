@@ -9,7 +9,8 @@ namespace Sluice.Server.Scheduling;
 
 /// <summary>
 /// Reads the pending records of one partition from its log. Records with random due times lie in many different batches, and a batch can
-/// only be read as a whole. So whenever a batch is read for one record, its other records that are due soon are kept too.
+/// only be read as a whole. So whenever a batch is read for one record, its other records that are due soon are kept too. The next such
+/// plan is read in small turns before the current one ends, because reading all its batches at once would delay the deliveries.
 /// Owned by the scheduler's lane.
 /// </summary>
 internal sealed class ReadAhead(ScheduleLog log, MemoryAccount memory) : IDisposable
@@ -17,19 +18,25 @@ internal sealed class ReadAhead(ScheduleLog log, MemoryAccount memory) : IDispos
     private const int MaxPlannedBytes = 8 << 20;
     private const int HorizonMs = 30_000;
 
-    /// <summary>
-    /// Each record is kept as an uncompressed batch of its own. A length of 0 marks a record that is wanted but not read yet.
-    /// </summary>
-    private readonly Dictionary<long, (int Start, int Length)> _places = [];
+    /// <summary>How long before its first record is due a plan is read.</summary>
+    private const int LeadMs = 2_000;
 
-    private readonly BoundedBuffer _batches = new(int.MaxValue);
-    private (long DueMs, long Origin) _lastPlanned;
-    private long _wantedBytes;
+    private const int BytesPerTurn = 256 << 10;
+    private const int BatchesPerTurn = 32;
+
+    /// <summary>The current plan, and perhaps the next one. Records that are wanted without being planned join the current plan.</summary>
+    private readonly List<ReadPlan> _plans = [];
+
     private long _countedBytes;
-    private long _limitBytes;
+    private long _readBytes;
 
     /// <summary>The codec of the last batch that was read. The leader compresses its own batches as the producers do.</summary>
     public CompressionType Codec { get; private set; }
+
+    private (long DueMs, long Origin) LastPlanned => _plans.Count > 0 ? _plans[^1].Last : default;
+
+    /// <summary>Unplanned records may at most double the memory of the plans.</summary>
+    private bool IsOvergrown => _countedBytes > 2 * _plans.Sum(static plan => plan.PlannedBytes);
 
     /// <summary>Returns a reader that stands on the record in a batch from <see cref="Read"/>.</summary>
     public static RecordReader Open(ReadOnlySpan<byte> batch)
@@ -40,21 +47,14 @@ internal sealed class ReadAhead(ScheduleLog log, MemoryAccount memory) : IDispos
         return record;
     }
 
-    /// <summary>Announces the due records that will be read next, and plans ahead if the last plan ends before them.</summary>
+    /// <summary>Announces the due records that will be read next, and plans anew if the plans end before them.</summary>
     public void WantDue(List<PendingRecord> due, PendingTable pending, long timeMs)
     {
-        if (due[^1].Rank.CompareTo(_lastPlanned) > 0 || _wantedBytes > _limitBytes)
+        ReleaseBefore(due[0].Rank);
+        if (due[^1].Rank.CompareTo(LastPlanned) > 0 || IsOvergrown)
         {
             Dispose();
-            long budget = Math.Clamp((memory.LimitBytes(MemoryNeed.Optional) - memory.UsedBytes) / 2, 0, MaxPlannedBytes);
-            foreach (PendingRecord record in pending.InDueOrder(timeMs + HorizonMs))
-            {
-                if (_wantedBytes + record.Bytes > budget) break;
-                Add(record);
-                _lastPlanned = record.Rank;
-            }
-
-            _limitBytes = 2 * _wantedBytes;
+            AddPlan(pending, timeMs);
         }
 
         Want(due);
@@ -63,59 +63,102 @@ internal sealed class ReadAhead(ScheduleLog log, MemoryAccount memory) : IDispos
     /// <summary>Announces records that will be read next, so that each of their batches is read only once.</summary>
     public void Want(List<PendingRecord> records)
     {
-        if (_wantedBytes > _limitBytes) Dispose();
-        foreach (PendingRecord record in records) Add(record);
-        memory.Add(_wantedBytes - _countedBytes);
-        _countedBytes = _wantedBytes;
+        if (IsOvergrown) Dispose();
+        foreach (PendingRecord record in records) FindOrWant(record.Location, record.Bytes);
+        CountMemory();
     }
 
-    /// <summary>Gives back the memory, unless records that were planned are still to come.</summary>
-    public void ReleaseIfIdle(long nextDueMs)
+    /// <summary>Reads a few batches for the records that are due soon. Returns true if it should get another turn.</summary>
+    public bool Prepare(PendingTable pending, long timeMs)
     {
-        if (_places.Count > 0 && nextDueMs > _lastPlanned.DueMs) Dispose();
+        if (_plans.Count < 2 && Math.Max(LastPlanned.DueMs, pending.NextDueMs) <= timeMs + LeadMs) AddPlan(pending, timeMs);
+
+        long limitBytes = _readBytes + BytesPerTurn;
+        for (int count = 0; count < BatchesPerTurn && _readBytes < limitBytes; count++)
+        {
+            // A failed read is reported when the record is due, because the delivery then reads the batch again.
+            if (TakeUnread() is not { } location || log.ReadBatch(location, KeepWanted) != ErrorCode.None) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Gives back the memory of the plans that end before a rank.</summary>
+    public void ReleaseBefore((long DueMs, long Origin) rank)
+    {
+        while (_plans.Count > 0 && _plans[0].Last.CompareTo(rank) < 0)
+        {
+            _plans[0].Dispose();
+            _plans.RemoveAt(0);
+        }
+
+        CountMemory();
     }
 
     /// <summary>Returns the record at an offset as a batch of its own, which is valid until the next call.</summary>
     public ErrorCode Read(long location, out ReadOnlySpan<byte> batch)
     {
-        batch = default;
-        _places.TryAdd(location, default);
-        if (_places[location].Length == 0 && log.ReadBatch(location, KeepWanted) is var error and not ErrorCode.None) return error;
+        ReadPlan plan = FindOrWant(location, bytes: 0);
+        batch = plan.Find(location);
+        if (!batch.IsEmpty) return ErrorCode.None;
+        if (log.ReadBatch(location, KeepWanted) is var error and not ErrorCode.None) return error;
 
-        (int start, int length) = _places[location];
-        if (length == 0) return ErrorCode.OffsetOutOfRange;
-        batch = _batches.Written.Slice(start, length);
-        return ErrorCode.None;
+        batch = plan.Find(location);
+        return batch.IsEmpty ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
     }
 
     /// <summary>Forgets all records. The object can be used again afterwards.</summary>
-    public void Dispose()
+    public void Dispose() => ReleaseBefore((long.MaxValue, long.MaxValue));
+
+    private void AddPlan(PendingTable pending, long timeMs)
     {
-        _places.Clear();
-        _places.TrimExcess();
-        _batches.Dispose();
-        memory.Release(_countedBytes);
-        (_lastPlanned, _wantedBytes, _countedBytes, _limitBytes) = (default, 0, 0, 0);
+        long budgetBytes = Math.Clamp((memory.LimitBytes(MemoryNeed.Optional) - memory.UsedBytes) / 2, 0, MaxPlannedBytes);
+        _plans.Add(new ReadPlan(pending.InDueOrder(timeMs + HorizonMs), LastPlanned, budgetBytes));
+        CountMemory();
     }
 
-    private void Add(in PendingRecord record)
+    private ReadPlan FindOrWant(long location, int bytes)
     {
-        if (_places.TryAdd(record.Location, default)) _wantedBytes += record.Bytes;
+        foreach (ReadPlan plan in _plans)
+        {
+            if (plan.Contains(location)) return plan;
+        }
+
+        if (_plans.Count == 0) _plans.Add(new ReadPlan([], after: default, budgetBytes: 0));
+        _plans[0].Want(location, bytes);
+        return _plans[0];
+    }
+
+    private long? TakeUnread()
+    {
+        foreach (ReadPlan plan in _plans)
+        {
+            if (plan.TakeUnread() is { } location) return location;
+        }
+
+        return null;
+    }
+
+    private void CountMemory()
+    {
+        long bytes = _plans.Sum(static plan => plan.WantedBytes);
+        if (bytes > _countedBytes) memory.Add(bytes - _countedBytes);
+        else if (bytes < _countedBytes) memory.Release(_countedBytes - bytes);
+        _countedBytes = bytes;
     }
 
     private void KeepWanted(in RecordBatchHeader batch, RecordReader records)
     {
         Codec = batch.Codec;
-        var settings = new RecordBatchSettings();
-        using var builder = new RecordBatchBuilder(in settings);
+        _readBytes += batch.TotalSize;
+        using var builder = new RecordBatchBuilder(new RecordBatchSettings());
+        long nextOffset = batch.BaseOffset;
         while (records.Read())
         {
-            if (!_places.TryGetValue(records.Offset, out (int Start, int Length) place) || place.Length > 0) continue;
-            int start = _batches.Length;
-            builder.Reset(in settings);
-            builder.AppendAt(0, records.Timestamp, in records);
-            Check.That(builder.TryBuild(_batches));
-            _places[records.Offset] = (start, _batches.Length - start);
+            // The replay passes over the same records, because their offsets belong to other records.
+            if (records.Offset < nextOffset || records.Offset > batch.LastOffset) continue;
+            nextOffset = records.Offset + 1;
+            foreach (ReadPlan plan in _plans) plan.KeepIfWanted(in records, builder);
         }
     }
 }

@@ -85,7 +85,7 @@ internal sealed class ScheduleCycle
         ScheduleState state = replay.State;
         if (state.Unfinished is not null) return _lane.Now;
         ClearObstacle();
-        replay.Records.ReleaseIfIdle(state.Pending.NextDueMs);
+        replay.Records.ReleaseBefore((state.Pending.NextDueMs, 0));
         bool isEmpty = state.Pending.Count == 0 && replay.StartOffset == state.NotesEnd;
         return isEmpty ? Instant.Never : _lane.Now.PlusMs(Math.Clamp(state.Pending.NextDueMs - currentTimeMs, 0, MaxPauseMs + 1));
     }

@@ -160,8 +160,7 @@ internal sealed class ScheduleSender(
     {
         bytes = [];
         long plainBytes = 0;
-        if (delivery.ProducerId != _producerId)
-            records.Want([.. delivery.Members.Select(member => state.Pending.Find(member.Origin)).OfType<PendingRecord>()]);
+        records.Want([.. delivery.Members.Select(member => state.Pending.Find(member.Origin)).OfType<PendingRecord>()]);
         foreach ((_, long location) in delivery.Members)
         {
             if (records.Read(location, out ReadOnlySpan<byte> stored) is var error and not ErrorCode.None) return error;

@@ -1,8 +1,11 @@
+using System.Buffers.Binary;
+using Sluice.Base;
 using Sluice.Coordination.Scheduling;
 using Sluice.Metadata.Scheduling;
 using Sluice.Protocol;
 using Sluice.Protocol.Records;
 using Sluice.Server.Runtime;
+using Sluice.Storage.Disks;
 using Sluice.Tests.Coordination;
 using Sluice.Tests.Server.Stepped;
 using Xunit;
@@ -81,6 +84,28 @@ public sealed class ScheduleUncheckedRecordsTests
         }
 
         Assert.Equal([0, 2], state.Pending.All.Select(static record => record.Origin));
+    }
+
+    [Fact]
+    public void A_record_with_the_offset_of_a_later_batch_is_not_delivered_in_place_of_that_record()
+    {
+        byte[] wrong = ScheduleRecords.Batch([("k", "a", ""), ("k", "b", "")]);
+        Assert.Equal(0, _client.Produce("later", 0, wrong).ErrorCode);
+        Assert.Equal(ErrorCode.None, Produce("c"));
+
+        // Sluice rejects such a batch, so the test changes the stored one.
+        using (IDiskFile file = _node.Disk.Open("/data/later-0/00000000000000000000.log", DiskOpenMode.ReadWrite))
+        {
+            Assert.Equal(wrong.Length, file.ReadAt(0, wrong));
+            wrong[^6] = 2 * 2;
+            BinaryPrimitives.WriteUInt32BigEndian(wrong.AsSpan(17), Crc32C.Compute(wrong.AsSpan(21)));
+            file.WriteAt(0, wrong);
+        }
+
+        SetTarget();
+        _node.RunFor(3_000);
+
+        Assert.Equal(["a", "c"], _client.ReadAll("due").Select(static record => record.Value));
     }
 
     private ErrorCode Produce(string value) =>
