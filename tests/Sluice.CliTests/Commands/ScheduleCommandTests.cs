@@ -46,7 +46,8 @@ public sealed class ScheduleCommandTests
         await cluster.ExpectAsync(SetTarget, 0);
         await cluster.ExpectAsync($"produce later tea -p 0 {Later}", 0);
         await using KafkaClient client = cluster.CreateClient();
-        await using var producer = client.CreateProducer<string, string>(new ProducerConfig { TransactionalId = "open" });
+        var config = new ProducerConfig { TransactionalId = "open", TransactionTimeoutMs = 600_000 };
+        await using var producer = client.CreateProducer<string, string>(config);
         ITransaction<string, string> transaction = await producer.BeginTransactionAsync();
         await transaction.ProduceAsync(new("later", "key", "value") { Partition = 0 });
 
@@ -127,6 +128,19 @@ public sealed class ScheduleCommandTests
 
         void Write(int partitions) => File.WriteAllText(
             path, $"topics:\n  a: {{partitions: {partitions}, settings: {{sluice.schedule.target: b}}}}\n  b: {{partitions: 3}}\n");
+    }
+
+    [Fact]
+    public async Task Apply_prunes_neither_the_delay_nor_the_retention_of_a_paused_schedule_topic()
+    {
+        await using TestCluster cluster = await StartAsync();
+        await cluster.ExpectAsync($"{SetTarget} -c sluice.schedule.delay.ms=5000", 0);
+        await cluster.ExpectAsync("config unset --topic later sluice.schedule.target", 0);
+        using var folder = new TemporaryDirectory();
+        string path = Path.Combine(folder.Path, "cluster.yaml");
+        await File.WriteAllTextAsync(path, "topics:\n  later: {partitions: 2}\n", TestContext.Current.CancellationToken);
+
+        await cluster.ExpectAsync($"apply '{path.Replace('\\', '/')}' --prune settings --check", 0, "No changes.");
     }
 
     private static Task<TestCluster> StartAsync() =>

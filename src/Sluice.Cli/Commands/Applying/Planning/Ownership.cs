@@ -30,9 +30,15 @@ internal static class Ownership
     public static bool MayBePruned(ConfigTarget target, string name, ConfigValue setting) =>
         IsExported(target, name, setting) && !IsSafeguard(name) && (target, name) != (ConfigTarget.AllBrokers, Minimum);
 
-    /// <summary>True for the settings that the controller stores with a target. A paused schedule topic needs them too.</summary>
-    public static bool KeepsScheduledRecords(string name, IEnumerable<string> namesOfTopic) =>
-        ScheduleSettings.IsRequired(name) && namesOfTopic.Any(static other => other is ScheduleSettings.Target or ScheduleSettings.Delay);
+    /// <summary>
+    /// True for the settings that the controller stores by itself for a schedule topic. Only the delay marks a topic as paused, so without
+    /// the delay, the next run would prune the unlimited retention.
+    /// </summary>
+    public static bool KeepsScheduledRecords(string name, ConfigValue setting, IEnumerable<string> namesOfTopic) =>
+        name == ScheduleSettings.Delay
+            ? setting.Value == "0" || !namesOfTopic.Contains(ScheduleSettings.Target)
+            : ScheduleSettings.IsRequired(name)
+                && namesOfTopic.Any(static other => other is ScheduleSettings.Target or ScheduleSettings.Delay);
 
     public static bool IsReadable(ConfigValue setting) => setting is { IsSecret: false, Value: not null };
 

@@ -22,7 +22,8 @@ internal static class SettingPlanner
 
         foreach (string name in present.Keys.Except(wanted.Select(static setting => setting.Name)).Order(StringComparer.Ordinal))
         {
-            if (Ownership.KeepsScheduledRecords(name, present.Keys.Concat(wanted.Select(static setting => setting.Name)))) continue;
+            IEnumerable<string> allNames = present.Keys.Concat(wanted.Select(static setting => setting.Name));
+            if (Ownership.KeepsScheduledRecords(name, present[name], allNames)) continue;
             if (OwnOrigin.IsOwn(target, present[name]) && Ownership.MayBePruned(target, name, present[name]))
                 plan.AddDeletion(Sections.Settings, ToChange(target, ConfigChange.Reset(name), present[name]));
         }
