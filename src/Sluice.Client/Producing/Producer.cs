@@ -75,7 +75,7 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
         Scheduler.ScheduleAsync(topic, key, value, due, id, headers, cancellationToken);
 
     public ValueTask<DeliveryResult> CancelScheduledAsync(string topic, TKey key, string id, CancellationToken cancellationToken) =>
-        Scheduler.CancelAsync(topic, key, id, cancellationToken);
+        Scheduler.CancelScheduledAsync(topic, key, id, cancellationToken);
 
     public Task FlushAsync(CancellationToken cancellationToken = default) => core.FlushAsync(cancellationToken);
 

@@ -23,7 +23,7 @@ internal sealed class RecordScheduler<TKey, TValue>(ProducerCore core, ISerializ
         return _records.ProduceAsync(new ProducerRecord<TKey, TValue>(topic, key, value) { Headers = marked }, cancellationToken);
     }
 
-    public ValueTask<DeliveryResult> CancelAsync(string topic, TKey key, string id, CancellationToken cancellationToken)
+    public ValueTask<DeliveryResult> CancelScheduledAsync(string topic, TKey key, string id, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(topic);
         Headers marked = ScheduleMarks.ForCancellation(key, id);

@@ -69,6 +69,8 @@ public sealed class ProjectReferenceTests
         "<InternalsVisibleTo Include=\"Sluice.Server\" Condition=\"'$(IsBelowServer)' == 'true'\" />",
         "<InternalsVisibleTo Include=\"Sluice.Inspection\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Metadata'\" />",
         "<InternalsVisibleTo Include=\"Sluice.Inspection\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Schemas'\" />",
+        "<InternalsVisibleTo Include=\"Sluice.Coordination\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Protocol'\" />",
+        "<InternalsVisibleTo Include=\"sluice\" />",
         "<InternalsVisibleTo Include=\"Sluice.Metadata\" Condition=\"'$(MSBuildProjectName)' == 'Sluice.Base'\" />",
         "<InternalsVisibleTo Include=\"sluice;Sluice.WebConsole;Sluice.ConsoleTests\" />",
         "<InternalsVisibleTo Include=\"Sluice.RegistryTests;sluice\" />",
