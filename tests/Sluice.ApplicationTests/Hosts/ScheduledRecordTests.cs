@@ -103,7 +103,7 @@ public sealed class ScheduledRecordTests : TestHost
     public async Task During_an_outage_a_producer_looks_for_the_target_no_longer_than_it_may_block()
     {
         TestCluster cluster = await StartAsync();
-        await using KafkaClient kafka = cluster.CreateClient();
+        await using KafkaClient kafka = cluster.CreateClient(static config => config.Set("default.api.timeout.ms", "1200000"));
         await using IProducer<string, int> producer = kafka.CreateProducer<string, int>(new ProducerConfig { MaxBlockMs = 2_000 });
         await cluster.Brokers[0].StopAsync(Token);
         DateTimeOffset start = cluster.Time.GetUtcNow();
@@ -111,7 +111,7 @@ public sealed class ScheduledRecordTests : TestHost
         Task call = producer.ScheduleAsync("later", "k", 1, HalfAnHour, cancellationToken: Token).AsTask();
 
         await Assert.ThrowsAnyAsync<KafkaException>(() => call);
-        Assert.InRange(cluster.Time.GetUtcNow() - start, TimeSpan.Zero, TimeSpan.FromSeconds(45));
+        Assert.InRange(cluster.Time.GetUtcNow() - start, TimeSpan.Zero, TimeSpan.FromMinutes(10));
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public abstract class TestHost : IAsyncDisposable
         _cluster = await TestCluster.StartAsync(
             options =>
             {
-                options.Topic("orders");
+                options.Topic("orders").SaslMechanisms = [SaslMechanism.Plain];
                 if (user is not null) options.User(user, "secret").UseAuthorizer = true;
                 configure?.Invoke(options);
             },

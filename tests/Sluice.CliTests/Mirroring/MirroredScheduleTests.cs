@@ -18,7 +18,7 @@ public sealed class MirroredScheduleTests : MirrorPair
     [Fact]
     public async Task A_standby_delivers_nothing_until_it_gets_a_target_and_is_not_written_to_afterwards()
     {
-        DateTimeOffset dueAt = Now.AddMinutes(1);
+        DateTimeOffset dueAt = Now.AddMinutes(10);
         await Old.CreateScheduleAsync();
         await Old.ScheduleAsync("ab", dueAt);
         await Old.CancelAsync("b");

@@ -34,6 +34,6 @@ public sealed class TargetRightsTests : MirrorPair
     protected override void Configure(TestClusterOptions options, bool isOld)
     {
         (options.UseTcp, options.UseAuthorizer) = (true, !isOld);
-        if (!isOld) options.Topic(Topic).User("mirror", "secret");
+        if (!isOld) options.Topic(Topic).User("mirror", "secret").SaslMechanisms = [SaslMechanism.Plain];
     }
 }

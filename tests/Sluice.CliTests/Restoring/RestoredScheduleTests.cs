@@ -61,7 +61,7 @@ public sealed class RestoredScheduleTests : RestoreRig
         await Cluster.CreateScheduleAsync();
         await Cluster.ScheduleAsync("a", Cluster.Time.GetUtcNow());
         Assert.Equal("a", await Cluster.ReadDeliveredAsync(default));
-        _dueAt = Cluster.Time.GetUtcNow().AddSeconds(40);
+        _dueAt = Cluster.Time.GetUtcNow().AddMinutes(10);
         await Cluster.ScheduleAsync("bcx", _dueAt);
         await Cluster.CancelAsync("x");
     }

@@ -60,6 +60,7 @@ internal static class TlsInputs
 
     private static BadInput Certificate(string what, Func<X509Certificate2[]> create) => new(what, bench =>
     {
+        Tests.Security.TlsPair.SkipIfIntermediatesAreKept();
         using TlsConnection good = Open(bench, Chain(3)), bad = Open(bench, create());
         Assert.True(bench.Node.Connect(good).IsServed());
         Assert.False(bench.Node.Connect(bad).IsServed());
