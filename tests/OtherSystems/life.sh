@@ -38,7 +38,8 @@ start() {
   rm -f input && mkfifo input
   "${program[@]}" up --until-eof --port "$port" --override log.dirs=a,b --override sluice.console.listeners= \
     --override log.initial.task.delay.ms=0 --override log.retention.check.interval.ms=500 --override log.cleaner.backoff.ms=500 \
-    --override log.segment.delete.delay.ms=0 --override offsets.topic.num.partitions=2 <input >broker.log 2>&1 &
+    --override log.segment.delete.delay.ms=0 --override offsets.topic.num.partitions=2 \
+    --override sluice.deleted.topic.retention.ms=0 <input >broker.log 2>&1 &
   broker=$!
   exec 3>input
   await "the start" grep -q ' ready in ' broker.log
