@@ -26,7 +26,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     public static readonly IReadOnlyList<StopStep<ControllerNode>> StopSteps =
     [
         new("stop health checks", "vitals", static (node, next) => node._vitals.Stop(next),
-            "They watch the lanes that end next."),
+            "The checks watch the lanes that end next."),
         new("close the metadata log", "metadata, snapshot, audit", static (node, next) => node.Metadata.Stop(next),
             "An active controller resigns here, so that another one takes over at once."),
         new("close the controller's listeners", "controller-acceptor, controller", static (node, next) => node._network.Stop(next),

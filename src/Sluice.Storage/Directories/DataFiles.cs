@@ -24,14 +24,15 @@ internal static class DataFiles
         new([".lock"], "is held by the running process, so a second Sluice refuses to start"),
         new(["recovery-point-offset-checkpoint.crc", "replication-offset-checkpoint.crc", "log-start-offset-checkpoint.crc",
                 "cleaner-offset-checkpoint.crc"],
-            "the checksum of a checkpoint. Delete it if you edit the checkpoint by hand.", Loss: "The checkpoint is believed as it is."),
+            "the checksum of a checkpoint. Delete it if you edit the checkpoint by hand.",
+            Loss: "The node trusts the checkpoint unverified."),
         new(["replication-offset-checkpoint.tmp"], "shows that no other program has run here since the inventories were written",
             Loss: "The next start discards the inventories, with a warning.", InKafka: "replaces it, as intended"),
         new([".sluice_inventories"], "says that all logs have had a `segment-inventory`",
             Loss: "The next start doesn't count a missing inventory as lost."),
         new([".sluice_journal_N"], "with `sluice.log.flush.before.ack`, until a clean shutdown: the journal of the newest records",
             Loss: "After a power cut, the node lacks acknowledged records.", InKafka: "ignores it, and so lacks them too"),
-        new([".sluice_boot"], "on Linux, the machine's boot id", Loss: "The next start takes a killed process for a power cut."),
+        new([".sluice_boot"], "on Linux, the machine's boot id", Loss: "After a kill, the next start assumes a power cut."),
         new([".ballast-N"], "holds space for a full disk, although its length may be 0", Loss: "A full disk has a smaller reserve."),
         new([".inode-probe"], "exists for a moment, to see whether files can be created", Loss: "Nothing happens."),
         new(["scrub-checkpoint"], "the position of the scrubber, in the first directory that works", Loss: "A new round begins."),
@@ -40,7 +41,7 @@ internal static class DataFiles
         new(["sluice-audit"], "this node's copy of the audit log, in the metadata log directory",
             Loss: "Entries that no other node has are gone."),
         new(["unfinished-restore"], "says that the restore of a backup has not ended",
-            Loss: "Formatting can make an empty node of one that was restored in part."),
+            Loss: "Formatting can turn a partly restored node into an empty node."),
     ];
 
     /// <summary>The metadata log has these too.</summary>
@@ -58,12 +59,12 @@ internal static class DataFiles
         new(["compaction-leftovers"], "which tombstones and markers compaction has left, and up to where it has removed them",
             Loss: "The log is compacted once more, and counts as having lost all of them in its compacted part."),
         new(["lost-records"], "marks a replica that has lost records, while its partition has no leader",
-            Loss: "After a restart, the short log counts as sound in the election."),
+            Loss: "After a restart, the election treats the incomplete log as complete."),
         new(["sluice-journal-ID.deleted"], "says which entries of the journal belong to this log",
             Loss: "After a power cut, the log lacks acknowledged records.", InKafka: "deletes it"),
         new(["local-log-start"], "with tiered storage: where the log begins, and where its segments on the disk do",
             Loss: "The start comes from the checkpoint, the leader and the store."),
-        new(["tiered-by-sluice-and-not-for-apache-kafka.snapshot"], "keeps Apache Kafka from taking tiered records for deleted",
+        new(["tiered-by-sluice-and-not-for-apache-kafka.snapshot"], "keeps Apache Kafka from treating tiered records as deleted",
             Loss: "The next start writes it again, if `local-log-start` is there.", InKafka: "refuses to start, as intended"),
         new(["kept-log"], "in a `-delete` folder: the offsets of a deleted topic's log that can be restored",
             Loss: "The next start recovers the log, and seals it again.", InKafka: "deletes the folder"),
@@ -74,7 +75,7 @@ internal static class DataFiles
     [
         new(["OFFSET-EPOCH.checkpoint"], "a snapshot of the metadata"),
         new(["quorum-state"], "the epoch, its leader, and this node's vote"),
-        new(["snapshot-marks"], "lets a start recognize a snapshot that was renamed or copied", Loss: "The names are believed."),
+        new(["snapshot-marks"], "lets a start recognize a snapshot that was renamed or copied", Loss: "The node trusts the file names."),
         new(["kept"], "in a `-stray` folder: damaged metadata that is left to the operator", Loss: "The node examines the folder again."),
     ];
 }
