@@ -61,6 +61,7 @@ public sealed class HostileInputTests(TerminalTests.OneNode node) : IClassFixtur
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_file_without_an_end_is_refused()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "It needs /dev/zero.");

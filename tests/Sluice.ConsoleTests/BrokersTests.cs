@@ -75,6 +75,7 @@ public sealed class BrokersTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_stopped_node_is_down_and_lags_and_a_move_to_it_waits()
     {
         await using TestConsole console =

@@ -10,6 +10,7 @@ public sealed class SchedulesTests
     private static readonly object SetTarget = new { name = "sluice.schedule.target", value = "orders" };
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_topic_gets_a_target_and_its_pending_records_are_paged_and_cancelled()
     {
         await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders").Topic("later"));

@@ -30,6 +30,7 @@ public sealed class LoginTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_deleted_user_changes_nothing_with_a_login_that_the_registry_remembers()
     {
         const SaslMechanism scram = SaslMechanism.ScramSha256;

@@ -29,6 +29,7 @@ public sealed class SharedTopicTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_first_change_creates_the_topic_and_each_is_seen_at_once_on_the_other_node()
     {
         Assert.Equal("[]", await _second.AskAsync("GET /subjects"));
@@ -76,6 +77,7 @@ public sealed class SharedTopicTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(7)] // A leader recognizes only the last five batches as duplicates.
+    [Trait("Category", "Slow")]
     public async Task The_late_batch_of_a_paused_node_never_reaches_the_log(int meanwhile)
     {
         FaultGate gate = _cluster.Faults.On(ApiKey.Produce).FromClient("first").Times(1).Hold();
@@ -181,6 +183,7 @@ public sealed class SharedTopicTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task While_a_Confluent_registry_runs_the_topic_is_only_read()
     {
         await _first.RegisterAsync("A");

@@ -13,6 +13,7 @@ public sealed class ValidationTests
     private const string Url = "http://localhost";
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_topic_takes_a_record_as_soon_as_another_node_has_registered_its_schema()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();

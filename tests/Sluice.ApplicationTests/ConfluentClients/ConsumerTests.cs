@@ -51,6 +51,7 @@ public sealed class ConsumerTests(Broker broker)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_sequence_of_calls_has_the_results_that_it_has_with_librdkafka()
     {
         string topic = await broker.FillAsync("a", "b");
@@ -182,6 +183,7 @@ public sealed class ConsumerTests(Broker broker)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_consumer_that_stops_polling_leaves_also_if_its_heartbeats_are_rare()
     {
         string topic = await broker.FillAsync("a");

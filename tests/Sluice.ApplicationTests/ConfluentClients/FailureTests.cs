@@ -35,6 +35,7 @@ public sealed class FailureTests(Broker broker)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Without_brokers_a_commit_ends_with_the_session_and_Close_does_not_wait_to_leave()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options =>
@@ -54,6 +55,7 @@ public sealed class FailureTests(Broker broker)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Without_verification_any_certificate_is_accepted_with_a_warning()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("t").UseTls = options.UseTcp = true);

@@ -19,6 +19,7 @@ public sealed class ProducerTests(Broker broker)
     [InlineData("partitioner=consistent", true)]
     [InlineData("partitioner=murmur2", true)]
     [InlineData("partitioner=fnv1a", true)]
+    [Trait("Category", "Slow")]
     public async Task Keys_get_the_partitions_that_librdkafka_gives_them(string settings, bool alsoWithoutKey)
     {
         string topic = await broker.Cluster.NewTopicAsync(7);
@@ -157,6 +158,7 @@ public sealed class ProducerTests(Broker broker)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task Records_wait_while_the_login_is_refused_until_the_password_is_replaced(bool knowsTopic)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.User("ann", "new").Topic("t").UseTcp = true);

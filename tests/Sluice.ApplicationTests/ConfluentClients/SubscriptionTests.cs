@@ -35,6 +35,7 @@ public sealed class SubscriptionTests(Broker broker)
     [Theory]
     [InlineData("classic")]
     [InlineData("consumer")]
+    [Trait("Category", "Slow")]
     public async Task A_pattern_can_have_the_classes_of_POSIX(string protocol)
     {
         using IProducer<string, string> producer = broker.Producer().Build();

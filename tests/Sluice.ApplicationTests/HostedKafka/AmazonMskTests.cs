@@ -15,6 +15,7 @@ public sealed class AmazonMskTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_token_that_is_refused_is_replaced_by_one_with_the_renewed_credentials()
     {
         await using Gateway gateway = await Gateway.StartAsync();

@@ -59,6 +59,7 @@ public sealed class CloudLoginTests
     public void The_host_of_MSK_names_its_region(string host, string? region) => Assert.Equal(region, MskLogin.FindRegion(host));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_settings_of_Java_for_MSK_assume_their_role_and_log_in_without_a_warning()
     {
         ConcurrentQueue<string> calls = [];

@@ -12,6 +12,7 @@ public sealed class GatewayLimitTests
     [InlineData("connections.max.idle.ms=30000", 40)]
     [InlineData("acks=0\nenable.idempotence=false\nconnections.max.idle.ms=30000", 40)]
     [InlineData("", 240)] // Azure's limit
+    [Trait("Category", "Slow")]
     public async Task An_idle_connection_is_closed_before_the_gateway_forgets_it(string settings, int forgetsAfterSeconds)
     {
         await using Gateway gateway = await Gateway.StartAsync();
@@ -45,6 +46,7 @@ public sealed class GatewayLimitTests
     [InlineData("", 1_046_528, 4)] // the limit of Event Hubs
     [InlineData("batch.size=1048576", 1_046_528, 1)]
     [InlineData("max.request.size=1046528\nbatch.size=16384", 1_046_528, 100)]
+    [Trait("Category", "Slow")]
     public async Task A_backlog_fills_its_requests_up_to_the_limit_and_no_further(string settings, int limit, int partitions)
     {
         await using Gateway gateway = await Gateway.StartAsync(partitions);

@@ -13,6 +13,7 @@ public sealed class RenewedLoginTests : TestHost
     [Theory]
     [InlineData("classic")]
     [InlineData("consumer")]
+    [Trait("Category", "Slow")]
     public async Task No_call_fails_while_a_login_that_has_worked_is_refused_for_a_moment(string protocol)
     {
         await using Gateway gateway = await Gateway.StartAsync();
@@ -44,6 +45,7 @@ public sealed class RenewedLoginTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Records_wait_for_their_delivery_time_and_other_calls_for_that_of_a_request()
     {
         await using Gateway gateway = await Gateway.StartAsync();
@@ -78,6 +80,7 @@ public sealed class RenewedLoginTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_first_records_of_a_producer_wait_for_their_delivery_time_too()
     {
         await using Gateway gateway = await Gateway.StartAsync();

@@ -14,6 +14,7 @@ public sealed class SamePartitionNumberTests : TestHost
     [InlineData("", "uniform", GroupKind.Classic, "range")]
     [InlineData("group.protocol=consumer", "uniform", GroupKind.Consumer, "uniform")]
     [InlineData("group.remote.assignor=uniform", "range,uniform", GroupKind.Consumer, "uniform")]
+    [Trait("Category", "Slow")]
     public async Task Several_topics_get_the_range_assignor_if_they_can(string settings, string ofBroker, GroupKind kind, string assignor)
     {
         await using TestCluster cluster = await StartAsync(ofBroker);

@@ -32,6 +32,7 @@ public sealed class ClientStateTests : TestHost
     [Theory]
     [InlineData(ApiKey.TxnOffsetCommit, ErrorCode.IllegalGeneration)]
     [InlineData(ApiKey.EndTxn, ErrorCode.TransactionAbortable)]
+    [Trait("Category", "Slow")]
     public async Task A_counter_in_memory_is_rolled_back_with_its_transaction(ApiKey api, ErrorCode code)
     {
         TestCluster cluster = await UseClusterAsync();

@@ -17,6 +17,7 @@ public sealed class DataContractTests : TestHost
     private interface IEvent;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_outbox_warns_once_for_each_type_of_key_and_value()
     {
         await UseClusterAsync();
@@ -38,6 +39,7 @@ public sealed class DataContractTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_producer_warns_once_for_each_type_behind_object_a_base_class_or_an_interface()
     {
         await UseClusterAsync();

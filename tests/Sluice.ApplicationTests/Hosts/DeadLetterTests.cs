@@ -13,6 +13,7 @@ public sealed class DeadLetterTests : TestHost
     [Theory]
     [InlineData(HeaderStyle.Native)]
     [InlineData(HeaderStyle.SpringKafka)]
+    [Trait("Category", "Slow")]
     public async Task Handlers_see_the_time_of_the_event_while_retention_and_lag_count_from_the_failure(HeaderStyle style)
     {
         TestCluster cluster = await UseClusterAsync();

@@ -19,6 +19,7 @@ public sealed class HostClockTests : TestHost
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task A_retry_that_takes_real_time_does_not_time_out_in_an_advance(bool blocksItsThread)
     {
         TestCluster cluster = await UseClusterAsync(configure: static options => options.MaxWaitForWork = Limit);
@@ -42,6 +43,7 @@ public sealed class HostClockTests : TestHost
     [InlineData("the clock", 1, 0)]
     [InlineData("its timeout", 0, 1)]
     [InlineData("the test", 0, 0)]
+    [Trait("Category", "Slow")]
     public async Task The_clock_continues_and_says_why_if_a_handler_waits_for(string awaited, long processed, long failed)
     {
         TestCluster cluster = await UseClusterAsync(configure: static options => options.MaxWaitForWork = TimeSpan.FromMilliseconds(50));
@@ -68,6 +70,7 @@ public sealed class HostClockTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_clock_waits_only_once_for_a_listener_whose_handler_awaits_a_delay()
     {
         TestCluster cluster = await UseClusterAsync(configure: static options => options.MaxWaitForWork = TimeSpan.FromSeconds(1));
@@ -107,6 +110,7 @@ public sealed class HostClockTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Events_of_the_outbox_have_the_time_of_the_cluster_and_are_all_handled_when_the_application_is_idle()
     {
         TestCluster cluster = await UseClusterAsync();

@@ -40,6 +40,7 @@ public sealed class HostHealthTests : TestHost
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task A_listener_is_degraded_while_it_may_not_read_its_topic(bool isShareGroup)
     {
         TestCluster cluster = await UseClusterAsync("alice");

@@ -11,6 +11,7 @@ namespace Sluice.ApplicationTests.Hosts;
 public sealed class HostSurvivalTests : TestHost
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_early_record_waits_for_its_topic_instead_of_creating_it()
     {
         TestCluster cluster = await UseClusterAsync();
@@ -54,6 +55,7 @@ public sealed class HostSurvivalTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_dead_letter_on_its_way_does_not_outlast_the_time_for_the_stop()
     {
         TestCluster cluster = await UseClusterAsync();
@@ -99,6 +101,7 @@ public sealed class HostSurvivalTests : TestHost
     [Theory]
     [InlineData(1_048_400, CompressionType.None)]
     [InlineData(1_500_000, CompressionType.Gzip)]
+    [Trait("Category", "Slow")]
     public async Task A_record_that_fitted_its_topic_fits_the_dead_letter_topic(int size, CompressionType compression)
     {
         await UseClusterAsync();

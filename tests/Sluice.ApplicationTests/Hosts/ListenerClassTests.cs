@@ -49,6 +49,7 @@ public sealed class ListenerClassTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_retry_attribute_leads_to_dead_letters_which_the_class_can_observe()
     {
         TestCluster cluster = await UseClusterAsync();

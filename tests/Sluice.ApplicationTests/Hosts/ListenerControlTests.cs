@@ -126,6 +126,7 @@ public sealed class ListenerControlTests : TestHost
     [Theory]
     [InlineData("Classic", ApiKey.Heartbeat)]
     [InlineData("Consumer", ApiKey.ConsumerGroupHeartbeat)]
+    [Trait("Category", "Slow")]
     public async Task Callbacks_surround_the_records_of_a_partition_and_can_choose_where_it_begins(string protocol, ApiKey heartbeat)
     {
         TestCluster cluster = await UseClusterAsync();

@@ -17,6 +17,7 @@ public sealed class ListenerMemoryTests : TestHost
     [InlineData(20, "Concurrency=4")]
     [InlineData(1, "Batch:MaxWait=200ms")]
     [InlineData(20, "Batch:MaxRecords=500")]
+    [Trait("Category", "Slow")]
     public async Task Large_records_stay_at_the_broker_until_there_is_room(int partitions, string setting)
     {
         await UseClusterAsync();

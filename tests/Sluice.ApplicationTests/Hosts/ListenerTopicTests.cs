@@ -15,6 +15,7 @@ public sealed class ListenerTopicTests : TestHost
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task Retry_and_dead_letter_topics_are_as_durable_as_their_source_also_if_that_comes_later(bool comesLater)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(
@@ -47,6 +48,7 @@ public sealed class ListenerTopicTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Deleted_failure_topics_come_back_like_their_most_durable_source()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(
@@ -73,6 +75,7 @@ public sealed class ListenerTopicTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_missing_source_is_created_on_its_first_use_also_beside_a_retry_topic()
     {
         await UseClusterAsync();
@@ -84,6 +87,7 @@ public sealed class ListenerTopicTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_pattern_finds_new_topics_and_retries_their_records_but_leaves_out_dead_letters()
     {
         await UseClusterAsync();

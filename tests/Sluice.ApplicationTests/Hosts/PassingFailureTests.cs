@@ -27,6 +27,7 @@ public sealed class PassingFailureTests : TestHost
     [InlineData("io", "IsShareGroup=true", false)]
     [InlineData("unknown", "IsShareGroup=true", true)]
     [InlineData("format", "Retry:WhenExhausted=BlockPartition", false)]
+    [Trait("Category", "Slow")]
     public async Task Records_wait_until_the_deserializer_works_again(string failure, string setting, bool isBatch)
     {
         await PrepareAsync("a", "b", "c");
@@ -68,6 +69,7 @@ public sealed class PassingFailureTests : TestHost
     [InlineData("json")]
     [InlineData("refused")]
     [InlineData("unknown")]
+    [Trait("Category", "Slow")]
     public async Task What_parsers_throw_or_the_application_vouches_for_makes_a_dead_letter(string failure)
     {
         await PrepareAsync("a");
@@ -82,6 +84,7 @@ public sealed class PassingFailureTests : TestHost
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task A_listener_whose_deserializer_cannot_get_ready_is_degraded_and_goes_on_afterwards(bool isShareGroup)
     {
         await PrepareAsync("a");

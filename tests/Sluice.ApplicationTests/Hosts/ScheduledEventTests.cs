@@ -61,6 +61,7 @@ public sealed class ScheduledEventTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task While_the_delivery_is_paused_only_its_events_wait_in_the_outbox_and_they_keep_their_due_time()
     {
         using var folder = new TemporaryDirectory();
@@ -85,6 +86,7 @@ public sealed class ScheduledEventTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task SaveChanges_schedules_and_cancels_events_that_are_serialized_for_the_target()
     {
         using var folder = new TemporaryDirectory();

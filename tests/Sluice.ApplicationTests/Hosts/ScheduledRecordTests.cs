@@ -100,6 +100,7 @@ public sealed class ScheduledRecordTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task During_an_outage_a_producer_looks_for_the_target_no_longer_than_it_may_block()
     {
         TestCluster cluster = await StartAsync();

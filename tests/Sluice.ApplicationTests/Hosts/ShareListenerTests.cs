@@ -83,6 +83,7 @@ public sealed class ShareListenerTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_record_stays_locked_until_it_is_acknowledged_by_hand()
     {
         await PrepareAsync("slow");

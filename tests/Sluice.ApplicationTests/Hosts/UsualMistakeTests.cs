@@ -41,6 +41,7 @@ public sealed class UsualMistakeTests : TestHost
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_outbox_with_the_wrong_kind_of_database_says_what_to_check()
     {
         Builder.AddSluice()

@@ -9,6 +9,7 @@ namespace Sluice.ApplicationTests.Listeners;
 public sealed class DispatcherTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void No_schedule_loses_reorders_or_starves_records()
     {
         int seeds = int.Parse(Environment.GetEnvironmentVariable("SLUICE_LISTENER_SEEDS") ?? "100", CultureInfo.InvariantCulture);

@@ -42,6 +42,7 @@ public sealed class FailedRecordTests : ListenerFixture, IDeadLetterObserver
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_record_passes_the_retry_topics_with_its_bytes_and_its_origin()
     {
         Options.Retry.WhenExhausted = ExhaustedAction.DeadLetter;
@@ -68,6 +69,7 @@ public sealed class FailedRecordTests : ListenerFixture, IDeadLetterObserver
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_poison_record_blocks_until_the_dead_letter_topic_takes_it()
     {
         (Options.Retry.WhenExhausted, Options.DeadLetter.HeaderStyle) = (ExhaustedAction.DeadLetter, HeaderStyle.SpringKafka);

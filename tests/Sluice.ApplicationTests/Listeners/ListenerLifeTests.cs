@@ -85,6 +85,7 @@ public sealed class ListenerLifeTests : ListenerFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_lost_partition_cancels_its_handler_and_ignores_its_acknowledgement()
     {
         Options.AckMode = AckMode.Manual;

@@ -30,6 +30,7 @@ public sealed class QuickHandlerTests : ListenerFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Sweeps_that_await_fail_or_block_handle_each_record_once_and_in_the_order_of_its_key()
     {
         const int Records = 10_000;

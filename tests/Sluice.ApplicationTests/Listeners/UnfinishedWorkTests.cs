@@ -9,6 +9,7 @@ namespace Sluice.ApplicationTests.Listeners;
 public sealed class UnfinishedWorkTests : ListenerFixture
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_handler_that_returns_because_its_time_is_up_has_failed()
     {
         (Options.HandlerTimeout, Options.Retry.WhenExhausted) = (TimeSpan.FromMilliseconds(5), ExhaustedAction.DeadLetter);
@@ -37,6 +38,7 @@ public sealed class UnfinishedWorkTests : ListenerFixture
     [Theory]
     [InlineData("1000", "7201000")]
     [InlineData("-1", "-1")]
+    [Trait("Category", "Slow")]
     public async Task A_retry_topic_keeps_records_beyond_their_delay(string ofSource, string expected)
     {
         await Client.Admin.EnsureTopicAsync("s", configs: new Dictionary<string, string> { ["retention.ms"] = ofSource });

@@ -34,6 +34,7 @@ public sealed class EntityFrameworkTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_rollback_to_a_savepoint_takes_back_only_the_later_events()
     {
         await using Shop shop = await OpenAsync();

@@ -79,6 +79,7 @@ public abstract class OutboxTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Events_get_through_that_were_refused_for_their_neighbor()
     {
         await using Shop shop = await OpenAsync();

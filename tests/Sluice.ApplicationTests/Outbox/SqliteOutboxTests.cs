@@ -114,6 +114,7 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Changes_and_events_agree_whichever_step_of_a_unit_of_work_fails()
     {
         await using Shop shop = await OpenAsync();

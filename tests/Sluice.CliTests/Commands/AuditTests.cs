@@ -27,6 +27,7 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
     [Theory]
     [InlineData("group")]
     [InlineData("share-group")]
+    [Trait("Category", "Slow")]
     public void A_reset_and_a_deletion_are_undone(string kind)
     {
         CreateTopic();
@@ -64,6 +65,7 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_group_that_was_deleted_after_its_topic_comes_back_after_the_topic()
     {
         CreateTopic();
@@ -111,6 +113,7 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Restore_and_purge_are_recorded_and_a_reset_is_undone_in_the_restored_topic()
     {
         CreateTopic();
@@ -130,6 +133,7 @@ public sealed class AuditTests(AuditTests.OneNode node) : IClassFixture<AuditTes
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_reset_names_the_state_of_a_streams_application_and_deletes_only_its_own_when_asked()
     {
         CreateTopic();

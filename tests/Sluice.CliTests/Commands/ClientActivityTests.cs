@@ -13,6 +13,7 @@ public sealed class ClientActivityTests(InterruptionTests.Broker broker) : IClas
     private const string HostileId = "shop\u001b[2J\n";
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_topic_names_its_producer_and_the_terminal_gets_no_control_characters()
     {
         Run("topic create seen -p 1");

@@ -23,6 +23,7 @@ public sealed class FailedLoginTests
     [InlineData("kafka-topics --list", "sasl.password=hunter3", 1, "topic command : Authentication failed: Invalid username or password\n")]
     [InlineData("kafka-topics --list", "ssl.truststore.certificates=", 1, "errors.SslAuthenticationException: SSL handshake failed\n")]
     [InlineData("kafka-console-consumer --topic a", "sasl.password=hunter3", 0, "SaslAuthenticationException: Authentication failed")]
+    [Trait("Category", "Slow")]
     public async Task A_command_says_why_it_does_not_get_in(string command, string setting, int exitCode, string expected)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(Secure, TestContext.Current.CancellationToken);

@@ -39,6 +39,7 @@ public sealed class InterruptionTests(InterruptionTests.Broker broker) : IClassF
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Tail_commits_while_it_waits_and_leaves_its_group_after_Ctrl_C()
     {
         Run("topic create followed");

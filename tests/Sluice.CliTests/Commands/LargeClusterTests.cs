@@ -32,6 +32,7 @@ public sealed class LargeClusterTests(LargeClusterTests.Crowd crowd) : IClassFix
     [InlineData("kafka-share-groups --describe --all-groups --timeout 600000", "mailers-29")]
     [InlineData("kafka-consumer-groups --reset-offsets --all-groups --all-topics --shift-by 1 --dry-run --timeout 600000", "billing-149")]
     [InlineData("kafka-consumer-groups --reset-offsets --all-groups --topic orders --by-duration P1D --dry-run --timeout 600000", "-149")]
+    [Trait("Category", "Slow")]
     public void A_command_needs_no_request_for_each_group_or_topic(string command, string expected)
     {
         int before = CountRequests(crowd.Cluster);

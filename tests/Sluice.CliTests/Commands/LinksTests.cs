@@ -13,6 +13,7 @@ public sealed class LinksTests : IDisposable
     [Theory]
     [InlineData("link", "kafka-topics")]
     [InlineData("sh", "kafka-topics.sh")]
+    [Trait("Category", "Slow")]
     public void A_name_starts_its_tool_and_can_be_created_twice(string kind, string name)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Links work only on Linux");

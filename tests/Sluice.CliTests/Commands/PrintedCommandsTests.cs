@@ -99,6 +99,7 @@ public sealed partial class PrintedCommandsTests : IDisposable
     [InlineData("Sluice.Inspection")]
     [InlineData("Sluice.Metadata")]
     [InlineData("Sluice.WebConsole")]
+    [Trait("Category", "Slow")]
     public void Each_message_writes_its_commands_so_that_they_are_found(string project)
     {
         string[] files = Directory.GetFiles(Repository.PathOf($"src/{project}"), "*.cs", SearchOption.AllDirectories);

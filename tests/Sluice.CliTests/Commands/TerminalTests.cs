@@ -53,6 +53,7 @@ public sealed class TerminalTests(TerminalTests.OneNode node) : IClassFixture<Te
     [InlineData("sluice topic list -o js", "json jsonl")]
     [InlineData("sluice topic create a -c retention.m", "retention.ms=")]
     [InlineData("sluice config get --broker 1 log.retention.h", "log.retention.hours")]
+    [Trait("Category", "Slow")]
     public async Task Shells_get_commands_flags_and_names(string line, string expected)
     {
         Create("completed");

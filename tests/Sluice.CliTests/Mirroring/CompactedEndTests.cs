@@ -14,6 +14,7 @@ public sealed class CompactedEndTests : MirrorPair
 
     [Theory]
     [InlineData(false), InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task A_mirror_passes_the_end_that_compaction_has_removed(bool wasCopiedBefore)
     {
         await SetAsync(Old, Topic, ConfigChange.Set("cleanup.policy", "compact"));

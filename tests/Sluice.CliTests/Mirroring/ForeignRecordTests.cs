@@ -6,6 +6,7 @@ namespace Sluice.CliTests.Mirroring;
 public sealed class ForeignRecordTests : MirrorPair
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_way_back_copies_passed_records_that_have_no_copies_behind_them()
     {
         await WriteAsync(Old, "a");
@@ -22,6 +23,7 @@ public sealed class ForeignRecordTests : MirrorPair
 
     [Theory]
     [InlineData(false), InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task The_way_back_names_the_passed_records_that_it_leaves_out_each_time(bool wasMirrored)
     {
         if (wasMirrored) Mirror(Old, New);

@@ -10,6 +10,7 @@ public sealed class LostCopyTests : MirrorPair
 {
     [Theory]
     [InlineData(false, "xyz", "a0 b1 x3 y4 z5"), InlineData(true, "xy", "a0 b1 x3 y4"), InlineData(false, "x", "a0 b1 x3")]
+    [Trait("Category", "Slow")]
     public async Task The_way_back_copies_new_records_at_the_offsets_of_lost_copies(bool isApache, string written, string expected)
     {
         if (isApache) PoseAsApache(New);
@@ -23,6 +24,7 @@ public sealed class LostCopyTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_way_back_copies_new_records_at_the_offsets_of_a_lost_gap()
     {
         await LoseCopiesAsync(() => WriteAsync(Old, "b", commits: false));
@@ -35,6 +37,7 @@ public sealed class LostCopyTests : MirrorPair
 
     [Theory]
     [InlineData(false), InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task The_loss_is_noticed_without_the_originals(bool goesOnFirst)
     {
         await LoseCopiesAsync(() => WriteAsync(Old, "bc"));
@@ -49,6 +52,7 @@ public sealed class LostCopyTests : MirrorPair
 
     [Theory]
     [InlineData(true), InlineData(false)]
+    [Trait("Category", "Slow")]
     public async Task Lost_copies_are_made_again_although_the_target_has_grown_again(bool knowsEpoch)
     {
         await LoseCopiesAsync(() => WriteAsync(Old, "bc"));

@@ -48,6 +48,7 @@ public sealed class MirrorDryRunTests : MirrorPair
         Assert.Contains("orders\trefuse", Mirror(Old, New, "--dry-run --replicas 2", ExitCode.PartlyDone).Out, StringComparison.Ordinal);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_record_above_the_limit_of_its_topic_fails_the_dry_run_and_the_mirror_unless_the_target_is_Sluice()
     {
         await using (var producer = Old.CreateClient().CreateProducer<string, byte[]>())

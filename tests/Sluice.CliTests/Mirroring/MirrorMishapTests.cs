@@ -7,6 +7,7 @@ namespace Sluice.CliTests.Mirroring;
 public sealed class MirrorMishapTests : MirrorPair
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Records_that_others_wrote_to_the_target_and_deleted_do_not_count_as_copies()
     {
         Mirror(Old, New);
@@ -20,6 +21,7 @@ public sealed class MirrorMishapTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_group_that_lags_comes_back_from_shifted_offsets_to_its_exact_position()
     {
         await WriteAsync(Old, "ab", commits: true);

@@ -19,6 +19,7 @@ public sealed class MirrorOutageTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_mirror_has_not_caught_up_while_a_coordinator_of_the_source_is_down()
     {
         await using TestCluster source = await StartTwoBrokersAsync();

@@ -52,6 +52,7 @@ public sealed class MirrorPipelineTests : MirrorPair
     [InlineData(true, DropPoint.AfterProcessing)]
     [InlineData(false, DropPoint.BeforeProcessing)]
     [InlineData(false, DropPoint.AfterProcessing)]
+    [Trait("Category", "Slow")]
     public async Task A_lost_request_or_response_loses_and_repeats_nothing(bool isKafka, DropPoint at)
     {
         await FillAsync(Batches);
@@ -64,6 +65,7 @@ public sealed class MirrorPipelineTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_late_requests_of_a_killed_mirror_repeat_nothing_that_the_next_one_has_written()
     {
         await FillAsync(Batches);
@@ -80,6 +82,7 @@ public sealed class MirrorPipelineTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_leader_of_the_target_may_change_between_two_requests_that_are_under_way()
     {
         await using TestCluster target = await TestCluster.StartAsync(

@@ -9,6 +9,7 @@ namespace Sluice.CliTests.Mirroring;
 public sealed class MirrorRaceTests : MirrorPair
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_late_commit_of_a_second_mirror_does_not_count_as_one_of_the_group()
     {
         await WriteAsync(Old, "abcd");
@@ -26,6 +27,7 @@ public sealed class MirrorRaceTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_rewind_stays_although_an_earlier_mirror_was_killed_right_after_its_commit()
     {
         await WriteAsync(Old, "abcd");

@@ -9,6 +9,7 @@ namespace Sluice.CliTests.Mirroring;
 public sealed class MirrorTests : MirrorPair
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Offsets_are_kept_around_deleted_and_aborted_records_and_survive_a_crash_of_the_target()
     {
         await WriteAsync(Old, "abc");
@@ -35,6 +36,7 @@ public sealed class MirrorTests : MirrorPair
 
     [Theory]
     [InlineData("", false), InlineData("--topics .*", false), InlineData("--topics orders|__amazon_msk_canary", true)]
+    [Trait("Category", "Slow")]
     public async Task A_topic_of_a_provider_is_copied_only_if_it_is_spelled_out(string flags, bool isCopied)
     {
         await Admin(Old).CreateTopicAsync("__amazon_msk_canary", 1, cancellationToken: Token);
@@ -80,6 +82,7 @@ public sealed class MirrorTests : MirrorPair
     [Theory]
     [InlineData(false, "a0 b1 c3")]
     [InlineData(true, "a0 b1 c2")]
+    [Trait("Category", "Slow")]
     public async Task Lost_responses_and_lost_notes_repeat_nothing(bool isApache, string expected)
     {
         if (isApache) PoseAsApache(New);
@@ -97,6 +100,7 @@ public sealed class MirrorTests : MirrorPair
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task The_late_request_of_another_mirror_repeats_nothing(bool isApache)
     {
         if (isApache) PoseAsApache(New);
@@ -114,6 +118,7 @@ public sealed class MirrorTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_way_back_copies_only_what_is_new_and_translates_positions_exactly_and_can_be_turned_again()
     {
         await WriteAsync(Old, "ab", commits: true);
@@ -139,6 +144,7 @@ public sealed class MirrorTests : MirrorPair
     [Theory]
     [InlineData(true, "a record at offset 0 that the source lacks")]
     [InlineData(false, "has records already")]
+    [Trait("Category", "Slow")]
     public async Task Records_of_others_stop_a_topic_until_the_user_lets_the_mirror_append(bool wasMirrored, string message)
     {
         if (wasMirrored) Mirror(Old, New);
@@ -184,6 +190,7 @@ public sealed class MirrorTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Records_that_were_deleted_before_their_copy_are_reported_and_the_rest_keeps_its_offsets()
     {
         Mirror(Old, New);
@@ -214,6 +221,7 @@ public sealed class MirrorTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_running_mirror_follows_new_topics_partitions_settings_and_share_groups()
     {
         (IAdminClient source, IAdminClient target) = (Admin(Old), Admin(New));

@@ -8,6 +8,7 @@ namespace Sluice.CliTests.Mirroring;
 public sealed class MirroredSchemaTests : RegistryPair
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Ids_that_clash_are_named_and_only_the_records_that_have_them_stay_behind()
     {
         await using TestRegistry old = Old.StartSchemaRegistry(), tried = New.StartSchemaRegistry();
@@ -32,6 +33,7 @@ public sealed class MirroredSchemaTests : RegistryPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Both_sides_register_while_a_mirror_runs_and_all_ids_mean_the_same_after_the_way_back()
     {
         await using TestRegistry old = Old.StartSchemaRegistry(), next = New.StartSchemaRegistry();
@@ -68,6 +70,7 @@ public sealed class MirroredSchemaTests : RegistryPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_empty_topic_of_schemas_on_the_target_is_made_compacted_before_it_gets_any()
     {
         await using TestRegistry old = Old.StartSchemaRegistry(), next = New.StartSchemaRegistry();
@@ -84,6 +87,7 @@ public sealed class MirroredSchemaTests : RegistryPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_subject_that_the_target_has_deleted_permanently_comes_back_only_to_read_records()
     {
         // Each test cluster has its own clock. With this lead, the deletion has an earlier time than the registration.
@@ -103,6 +107,7 @@ public sealed class MirroredSchemaTests : RegistryPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Only_an_id_that_is_new_to_its_partition_waits_for_the_topics_of_schemas()
     {
         await using TestRegistry old = Old.StartSchemaRegistry(), next = New.StartSchemaRegistry();
@@ -130,6 +135,7 @@ public sealed class MirroredSchemaTests : RegistryPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_topic_of_schemas_without_a_leader_delays_the_end_only_if_something_depends_on_it()
     {
         await using TestRegistry old = Old.StartSchemaRegistry();

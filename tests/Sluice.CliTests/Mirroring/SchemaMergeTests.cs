@@ -11,6 +11,7 @@ namespace Sluice.CliTests.Mirroring;
 public sealed class SchemaMergeTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void No_id_gets_two_meanings_whatever_two_registries_do_between_the_runs_of_their_mirrors()
     {
         for (int seed = 0; seed < 100; seed++)

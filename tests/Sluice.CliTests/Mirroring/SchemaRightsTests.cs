@@ -14,6 +14,7 @@ public sealed class SchemaRightsTests : RegistryPair
     [InlineData(false, AclOperation.Read, "--topics orders", "needs Read on _schemas at the target")]
     [InlineData(false, AclOperation.Write, "--topics orders", "needs Write on _schemas at the target")]
     [InlineData(false, AclOperation.All, "--topics orders", "needs Create, Read and Write on _schemas at the target")]
+    [Trait("Category", "Slow")]
     public async Task A_missing_right_is_named_and_the_records_are_copied(bool atSource, AclOperation denied, string flags, string warning)
     {
         await StoreAsync(Old, "int");

@@ -10,6 +10,7 @@ public sealed class SecureMirrorTests : MirrorPair
     private static readonly Acl Write = new("User:app", AclOperation.Write, AclResourceType.Topic, Topic);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Each_side_has_its_own_login_and_the_target_gets_the_ACLs_and_the_default_retention()
     {
         using var files = new TemporaryDirectory();
@@ -30,6 +31,7 @@ public sealed class SecureMirrorTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_way_back_does_not_bring_back_a_revoked_ACL()
     {
         using var files = new TemporaryDirectory();
@@ -101,6 +103,7 @@ public sealed class SecureMirrorTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_mirror_that_may_not_see_the_coordinators_says_so()
     {
         using var files = new TemporaryDirectory();

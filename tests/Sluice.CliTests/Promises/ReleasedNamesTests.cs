@@ -50,6 +50,7 @@ public sealed partial class ReleasedNamesTests
         select name.Groups[1].Value);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task No_page_of_a_node_is_gone()
     {
         using var folder = new TemporaryDirectory();

@@ -62,6 +62,7 @@ public sealed class ChosenFieldsTests(SchemaCluster sluice) : IClassFixture<Sche
         Assert.Equal(cells, string.Join('|', FieldColumns.Parse(names).Preview(Record, 100)));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_spreadsheet_comes_back_with_its_columns_and_without_formulas()
     {
         string topic = await sluice.Cluster.NewTopicAsync();
@@ -74,6 +75,7 @@ public sealed class ChosenFieldsTests(SchemaCluster sluice) : IClassFixture<Sche
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Consume_prints_decoded_fields_of_the_records_that_each_filter_lets_pass()
     {
         string topic = await sluice.Cluster.NewTopicAsync();

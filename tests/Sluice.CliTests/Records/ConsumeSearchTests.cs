@@ -19,6 +19,7 @@ public sealed class ConsumeSearchTests(SchemaCluster sluice) : IClassFixture<Sch
 
     [Theory]
     [MemberData(nameof(Languages))]
+    [Trait("Category", "Slow")]
     public void A_condition_on_any_value_that_consume_shows_finds_its_record(string language)
     {
         string topic = $"generated-{language}";

@@ -26,6 +26,7 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     [InlineData("cp1254", "Yılmaz")]
     [InlineData("cp850", "Köln")]
     [InlineData("macroman", "Müller")]
+    [Trait("Category", "Slow")]
     public async Task Another_encoding_in_the_last_row_of_the_last_file_writes_nothing_until_it_is_named(string encoding, string word)
     {
         using var directory = new TemporaryDirectory();
@@ -64,6 +65,7 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     [InlineData("n;kg\n2.000;52.52", "--decimal-mark point", """{"n":2,"kg":52.52}""")]
     [InlineData("n,kg\n2.000,1.250", "--decimal-mark comma", """{"n":2000,"kg":1250.0}""")]
     [InlineData("n;kg\n2.0;2.000", "", """{"n":2,"kg":2.0}""")]
+    [Trait("Category", "Slow")]
     public async Task Numbers_are_written_only_if_their_decimal_mark_is_sure(string sheet, string flag, string values)
     {
         string topic = await sluice.Cluster.NewTopicAsync();
@@ -84,6 +86,7 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     [InlineData(",a\n0,x", "--columns i,a --header-line 1", """{"i":"0","a":"x"}""")]
     [InlineData("price,EUR;n\n3,5;2", "--separator ;", """{"price,EUR":"3,5","n":"2"}""")]
     [InlineData("a,b|c\n1,2", "", """{"a":"1","b|c":"2"}""")]
+    [Trait("Category", "Slow")]
     public async Task A_doubtful_heading_or_separator_needs_its_flag(string sheet, string flag, string values) =>
         Assert.Equal(values, ImportOnlyWith(flag, await sluice.Cluster.NewTopicAsync(), sheet, ""));
 
@@ -97,6 +100,7 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
     [InlineData("cleanup.policy=compact", "", "", true)]
     [InlineData("message.timestamp.before.max.ms=1000", "", ",\"timestamp\":5", true)]
     [InlineData("message.timestamp.after.max.ms=1000", "", ",\"timestamp\":\"2999-01-01\"", true)]
+    [Trait("Category", "Slow")]
     public void A_dry_run_fails_where_the_real_run_does(string setting, string flags, string rest, bool fails)
     {
         string topic = $"dry-{Guid.NewGuid():N}";

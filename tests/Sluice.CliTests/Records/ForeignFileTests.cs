@@ -27,6 +27,7 @@ public sealed class ForeignFileTests(SchemaCluster sluice) : IClassFixture<Schem
     [InlineData("\"bytes\"", @"\x4869", "\"Hi\"")]
     [InlineData("""{"type":"array","items":"int"}""", "\"{1,2}\"", "[1,2]")]
     [InlineData("""{"type":"array","items":["null","string"]}""", "\"{t,\"\"b, c\"\",NULL}\"", "[\"t\",\"b, c\",null]")]
+    [Trait("Category", "Slow")]
     public async Task The_type_of_a_field_tells_what_a_database_means_by_a_cell(string type, string cell, string json)
     {
         string topic = await CreateTopicWithFieldAsync(type);

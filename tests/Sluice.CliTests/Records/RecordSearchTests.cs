@@ -29,6 +29,7 @@ public sealed partial class RecordSearchTests
 
     [Theory]
     [MemberData(nameof(Languages))]
+    [Trait("Category", "Slow")]
     public void Each_value_that_was_written_or_is_shown_finds_its_record(string language)
     {
         int searches = 0;

@@ -27,6 +27,7 @@ public sealed class WholeAnswerTests(SchemaCluster sluice) : IClassFixture<Schem
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_group_stops_at_the_first_later_record_so_that_it_commits_past_none()
     {
         string topic = await sluice.Cluster.NewTopicAsync();
@@ -40,6 +41,7 @@ public sealed class WholeAnswerTests(SchemaCluster sluice) : IClassFixture<Schem
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_long_rest_of_a_partition_is_named_with_the_condition_that_searches_it()
     {
         string topic = await sluice.Cluster.NewTopicAsync();
@@ -55,6 +57,7 @@ public sealed class WholeAnswerTests(SchemaCluster sluice) : IClassFixture<Schem
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Each_command_that_shows_a_lag_names_the_records_that_were_deleted_unread()
     {
         string topic = await sluice.Cluster.NewTopicAsync();
@@ -88,6 +91,7 @@ public sealed class WholeAnswerTests(SchemaCluster sluice) : IClassFixture<Schem
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_cluster_without_an_authorizer_gets_all_but_the_acls_of_a_file_that_is_fitted()
     {
         const string File = "topics: {fitted: {replicas: 3}}\nacls: [{user: billing, allow: read, topic: fitted}]";
@@ -108,6 +112,7 @@ public sealed class WholeAnswerTests(SchemaCluster sluice) : IClassFixture<Schem
     [InlineData("<default>", false)]
     [InlineData("$Default", false)]
     [InlineData("CN=app@EXAMPLE.COM", false)]
+    [Trait("Category", "Slow")]
     public void Apply_names_a_placeholder_that_was_not_replaced(string name, bool warns)
     {
         string[] files =

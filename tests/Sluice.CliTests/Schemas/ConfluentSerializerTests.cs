@@ -35,6 +35,7 @@ public sealed class ConfluentSerializerTests(SchemaCluster sluice) : IClassFixtu
     /// <summary>Of Confluent's packages, only the client takes part. The message is not the first of its file.</summary>
     [Theory]
     [MemberData(nameof(Places))]
+    [Trait("Category", "Slow")]
     public async Task A_descriptor_of_Protobuf_comes_back_and_decodes_records(SchemaIdSerializerStrategy place)
     {
         string topic = await sluice.Cluster.NewTopicAsync();
@@ -56,6 +57,7 @@ public sealed class ConfluentSerializerTests(SchemaCluster sluice) : IClassFixtu
 
     [Theory]
     [MemberData(nameof(Places))]
+    [Trait("Category", "Slow")]
     public Task Json_goes_both_ways(SchemaIdSerializerStrategy place) => sluice.ExchangeAsync(
         new Cup("커피"),
         new JsonSerializer<Cup>(_writer, new JsonSerializerConfig { SchemaIdStrategy = place }),

@@ -10,6 +10,7 @@ public sealed class SchemaCommandTests(SchemaCluster sluice) : IClassFixture<Sch
     private const string Cup = """{"type":"record","name":"Cup","fields":[{"name":"size","type":"int"}]}""";
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_subject_is_checked_changed_compared_and_deleted()
     {
         string renamed = Cup.Replace("size", "volume", StringComparison.Ordinal);
@@ -105,6 +106,7 @@ public sealed class SchemaCommandTests(SchemaCluster sluice) : IClassFixture<Sch
     [Theory]
     [InlineData("--filter 😀 --group", "The group keeps")]
     [InlineData("--share-group", "No record was taken")]
+    [Trait("Category", "Slow")]
     public async Task A_group_keeps_its_records_while_the_registry_cannot_be_used(string flags, string promise)
     {
         const string Text = """

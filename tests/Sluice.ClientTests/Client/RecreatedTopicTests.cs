@@ -56,6 +56,7 @@ public sealed class RecreatedTopicTests : IAsyncLifetime
     [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
+    [Trait("Category", "Slow")]
     public async Task A_consumer_of_the_new_topic_goes_on_at_its_committed_offset_when_the_old_one_is_restored(GroupProtocol protocol)
     {
         await _kafka.Admin.AlterConfigAsync(

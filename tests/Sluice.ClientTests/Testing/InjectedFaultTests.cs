@@ -33,6 +33,7 @@ public sealed class InjectedFaultTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_isolated_leader_is_replaced_and_no_record_is_lost_or_repeated()
     {
         await _cluster.Network.IsolateAsync(_leader);
@@ -71,6 +72,7 @@ public sealed class InjectedFaultTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Category", "Slow")]
     public async Task The_leadership_can_be_moved_to_any_broker(short replicas)
     {
         await _client.Admin.CreateTopicAsync("moved", 1, replicas, cancellationToken: Token);

@@ -279,6 +279,7 @@ public sealed class TestClusterTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Many_clusters_work_side_by_side()
     {
         await Task.WhenAll(Enumerable.Range(0, 100).Select(static async _ =>

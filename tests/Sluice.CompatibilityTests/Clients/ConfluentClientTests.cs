@@ -43,6 +43,7 @@ public sealed class ConfluentClientTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_lost_response_repeats_no_record()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(static options => options.UseTcp = true, Token);

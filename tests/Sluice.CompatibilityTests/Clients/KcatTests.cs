@@ -9,6 +9,7 @@ public sealed class KcatTests(ClientNode clients) : IClassFixture<ClientNode>
 
     [Theory]
     [MemberData(nameof(ClientNode.Codecs), MemberType = typeof(ClientNode))]
+    [Trait("Category", "Slow")]
     public void Kcat_reads_the_records_that_it_wrote(string codec)
     {
         string topic = $"kcat-{codec}";
@@ -21,6 +22,7 @@ public sealed class KcatTests(ClientNode clients) : IClassFixture<ClientNode>
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Headers_empty_values_and_nulls_are_read_as_written()
     {
         using var directory = new TemporaryDirectory();
@@ -34,6 +36,7 @@ public sealed class KcatTests(ClientNode clients) : IClassFixture<ClientNode>
     [InlineData("0")]
     [InlineData("1")]
     [InlineData("all")]
+    [Trait("Category", "Slow")]
     public void Producers_can_use_every_value_of_acks(string acks)
     {
         string topic = $"kcat-acks-{acks}";
@@ -46,6 +49,7 @@ public sealed class KcatTests(ClientNode clients) : IClassFixture<ClientNode>
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void An_idempotent_librdkafka_producer_writes_records()
     {
         using var directory = new TemporaryDirectory();

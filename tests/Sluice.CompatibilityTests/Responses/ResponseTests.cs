@@ -17,6 +17,7 @@ public sealed class ResponseTests(RespondingNode node) : IClassFixture<Respondin
 
     [Theory]
     [MemberData(nameof(Areas))]
+    [Trait("Category", "Slow")]
     public void Sluice_responds_like_Apache_Kafka(string area)
     {
         Dictionary<(string Row, short Version), string> expected = ResponseRecorder.Read(

@@ -111,6 +111,7 @@ public sealed class LoginTests
     [Theory]
     [InlineData(SaslMechanism.Plain)]
     [InlineData(SaslMechanism.ScramSha512)]
+    [Trait("Category", "Slow")]
     public async Task A_user_of_the_cluster_may_do_what_the_ACLs_allow_whatever_login_the_settings_have(SaslMechanism mechanism)
     {
         await using TestConsole console = await TestConsole.StartAsync(
@@ -167,6 +168,7 @@ public sealed class LoginTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task New_sessions_replace_those_that_are_idle_for_the_longest_time_or_have_an_old_password()
     {
         var options = new ConsoleOptions { Listeners = [], Client = new() { BootstrapServers = "x:1" }, Time = _probes };

@@ -35,6 +35,7 @@ public sealed class ExportTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_batch_of_many_parts_and_a_failed_fetch_repeat_and_lose_nothing()
     {
         await using TestConsole console = await StartAsync();
@@ -90,6 +91,7 @@ public sealed class ExportTests
     [Theory]
     [InlineData(false, "ACL")]
     [InlineData(true, "It was stopped.")]
+    [Trait("Category", "Slow")]
     public async Task An_export_that_breaks_off_says_so_in_its_response_its_file_and_its_progress(bool isStopped, string cause)
     {
         await using TestConsole console = await StartAsync();

@@ -25,6 +25,7 @@ public sealed class MessagePagingTests
     [Theory]
     [InlineData(3)]
     [InlineData(20)]
+    [Trait("Category", "Slow")]
     public async Task Pages_go_forwards_from_the_start_an_offset_or_a_time(int partitions)
     {
         await using TestConsole console = await StartAsync(partitions + 1);
@@ -184,6 +185,7 @@ public sealed class MessagePagingTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Decompressed_bytes_bound_a_scan_and_a_huge_batch_is_only_named()
     {
         await using TestConsole console = await StartAsync();

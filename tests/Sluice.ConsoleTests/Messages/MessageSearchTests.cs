@@ -64,6 +64,7 @@ public sealed class MessageSearchTests
         Assert.Throws<FormatException>(() => FilterParser.Parse(text));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Filters_find_fields_and_escaped_letters()
     {
         await using TestConsole console = await StartAsync();

@@ -20,6 +20,7 @@ public sealed class MessageSendingTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_copy_has_the_same_bytes_and_keeps_null_and_empty_apart()
     {
         await using TestConsole console = await StartAsync();

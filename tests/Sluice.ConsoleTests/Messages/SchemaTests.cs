@@ -17,6 +17,7 @@ public sealed class SchemaTests : IAsyncDisposable
     [Theory]
     [InlineData("oldest", """{"size":2} {"size":3}""")]
     [InlineData("newest", """{"size":3} {"size":2}""")]
+    [Trait("Category", "Slow")]
     public async Task Records_are_written_and_searched_by_their_schemas(string order, string expected)
     {
         await StartAsync();
@@ -41,6 +42,7 @@ public sealed class SchemaTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_console_forgets_its_schemas_when_their_topic_is_replaced()
     {
         await StartAsync(time: TimeProvider.System);

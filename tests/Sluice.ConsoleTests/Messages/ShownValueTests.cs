@@ -15,6 +15,7 @@ public sealed class ShownValueTests
     [InlineData("avro")]
     [InlineData("protobuf")]
     [InlineData("json")]
+    [Trait("Category", "Slow")]
     public async Task A_filter_on_any_value_that_is_shown_finds_its_record(string language)
     {
         ConsoleOptions options = null!;

@@ -32,6 +32,7 @@ public sealed class TailTests
     [Theory]
     [InlineData("", 1)]
     [InlineData("2345", 8)]
+    [Trait("Category", "Slow")]
     public async Task A_tail_jumps_over_a_flood_and_its_gap_can_be_read_later(string text, int maxFetches)
     {
         await using TestConsole console = await StartAsync(2);

@@ -79,6 +79,7 @@ public sealed class ClusterWatchTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_controller_that_does_not_respond_holds_up_no_other_page()
     {
         await using TestConsole console = await TestConsole.StartAsync(

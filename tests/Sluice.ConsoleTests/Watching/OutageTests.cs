@@ -27,6 +27,7 @@ public sealed class OutageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Pages_say_that_no_controller_responds()
     {
         await using TestConsole console = await TestConsole.StartAsync();

@@ -137,6 +137,7 @@ public sealed class TopicsAndGroupsTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_lag_of_a_member_that_has_committed_nothing_is_as_unknown_as_that_of_its_group()
     {
         await using var records =

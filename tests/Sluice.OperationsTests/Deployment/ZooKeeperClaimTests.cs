@@ -15,6 +15,7 @@ public sealed class ZooKeeperClaimTests : IDisposable
     [InlineData("/", true)]
     [InlineData("/other", false)]
     [InlineData("/kafka", true)]
+    [Trait("Category", "Slow")]
     public async Task A_broker_has_a_rival_if_one_of_Sluice_or_Kafka_uses_the_same_path(string path, bool hasRival)
     {
         using ZooKeeperClaim first = Claim(_zooKeeper.Address, TimeSpan.Zero);
@@ -24,6 +25,7 @@ public sealed class ZooKeeperClaimTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_new_container_waits_until_ZooKeeper_has_forgotten_the_one_before()
     {
         ZooKeeperClaim old = Claim(_zooKeeper.Address, TimeSpan.Zero);
@@ -43,6 +45,7 @@ public sealed class ZooKeeperClaimTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Only_a_refusal_for_another_Sluice_is_kept_and_it_names_its_file()
     {
         using var files = new TemporaryDirectory();

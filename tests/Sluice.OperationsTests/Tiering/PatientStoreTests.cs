@@ -40,6 +40,7 @@ public sealed class PatientStoreTests : IDisposable
     [Theory]
     [InlineData(StoreKind.S3, StoreFault.SlowDown), InlineData(StoreKind.S3, StoreFault.Outage)]
     [InlineData(StoreKind.Azure, StoreFault.SlowDown), InlineData(StoreKind.Azure, StoreFault.Outage)]
+    [Trait("Category", "Slow")]
     public void A_command_waits_longer_than_the_library_and_says_so(StoreKind kind, StoreFault fault)
     {
         using CloudStore store = Open(kind);

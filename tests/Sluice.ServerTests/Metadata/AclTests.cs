@@ -89,6 +89,7 @@ public sealed class AclTests
     [Theory]
     [InlineData(null, 1, ErrorCode.InvalidRequest)]
     [InlineData("t1", 1_000, ErrorCode.PolicyViolation)]
+    [Trait("Category", "Slow")]
     public void Filters_that_concern_too_many_ACLs_delete_none(string? name, int filters, ErrorCode error)
     {
         var request = new DeleteAclsRequest { Filters = [.. Enumerable.Repeat(SteppedAcls.FilterOf(name), filters)] };

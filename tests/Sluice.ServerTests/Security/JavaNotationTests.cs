@@ -22,6 +22,7 @@ public sealed class JavaNotationTests
     public void JAAS_entries_are_read_as_by_Kafka() => Compare("jaas", line => Format(JaasEntry.Parse(line[1])));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_rule_that_takes_too_long_refuses_the_name_instead_of_leaving_it_to_the_next_rule() =>
         Assert.Null(new PrincipalMappingRules("RULE:CN=(a|aa)+/x/,DEFAULT").Map($"CN={new string('a', 200)}!"));
 

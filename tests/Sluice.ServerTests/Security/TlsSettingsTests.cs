@@ -34,6 +34,7 @@ public sealed class TlsSettingsTests
     [InlineData("User:CN=ec", "ssl.truststore.location=ec.p12")]
     [InlineData("is not trusted", "ssl.keystore.location=rsa.pem", "ssl.truststore.location=ec.p12")]
     [InlineData("is not trusted", "ssl.keystore.location=rsa.pem", "ssl.truststore.location=ec.jks")]
+    [Trait("Category", "Slow")]
     public async Task The_stores_of_keytool_and_openssl_mean_what_they_mean_to_Java(string expected, params string[] settings) =>
         Assert.Matches(expected, (await TlsPair.ShakeAsync([.. Usual, .. settings], [.. Usual, .. settings])).Verdict);
 

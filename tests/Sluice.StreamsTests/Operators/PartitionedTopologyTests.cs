@@ -14,6 +14,7 @@ public sealed class PartitionedTopologyTests : ShopFixture
     private readonly DateTimeOffset _start = DateTimeOffset.UtcNow;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Equal_keys_meet_after_merges_self_joins_and_repeated_lookups()
     {
         Instance shop = await StartWithTopicsAsync(streams =>
@@ -36,6 +37,7 @@ public sealed class PartitionedTopologyTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Windowed_keys_can_be_joined_regrouped_and_read_back()
     {
         var minutes = TimeWindows.Tumbling(Minute);
@@ -73,6 +75,7 @@ public sealed class PartitionedTopologyTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_version_with_other_windows_stops_and_leaves_the_state_to_the_earlier_one()
     {
         Instance shop = await StartAsync(CountIn(Minute));

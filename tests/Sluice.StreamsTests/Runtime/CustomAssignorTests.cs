@@ -23,6 +23,7 @@ public sealed class CustomAssignorTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_static_member_that_has_missed_a_generation_loses_its_partitions_without_a_commit()
     {
         await using var one = Join("one", rebalanceTimeoutMs: 2000);

@@ -11,6 +11,7 @@ public sealed class ExactlyOnceTests : ShopFixture
     [InlineData(ApiKey.Produce, ErrorCode.InvalidProducerEpoch)]
     [InlineData(ApiKey.TxnOffsetCommit, ErrorCode.IllegalGeneration)]
     [InlineData(ApiKey.EndTxn, ErrorCode.InvalidTxnState)]
+    [Trait("Category", "Slow")]
     public async Task After_an_abort_state_outputs_and_counters_have_each_record_once(ApiKey api, ErrorCode error)
     {
         await SendAsync(A, "x");
@@ -30,6 +31,7 @@ public sealed class ExactlyOnceTests : ShopFixture
     [InlineData(DropPoint.AfterProcessing, 2)]
     [InlineData(DropPoint.BeforeProcessing, 0)]
     [InlineData(DropPoint.AfterProcessing, 0)]
+    [Trait("Category", "Slow")]
     public async Task A_commit_whose_outcome_is_unknown_counts_once_either_way(DropPoint lost, short transactionVersion)
     {
         Dictionary<string, short> features = new() { ["transaction.version"] = transactionVersion };
@@ -74,6 +76,7 @@ public sealed class ExactlyOnceTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_zombie_cannot_commit_what_only_a_timer_has_caused()
     {
         TaskCompletionSource entered = new(TaskCreationOptions.RunContinuationsAsynchronously), woken = new();
@@ -124,6 +127,7 @@ public sealed class ExactlyOnceTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Aborted_input_is_not_counted_and_leaves_no_lag()
     {
         await SendAsync(A, "x");
@@ -164,6 +168,7 @@ public sealed class ExactlyOnceTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_join_takes_the_backlogs_of_its_inputs_in_the_order_of_time()
     {
         const int Records = 6000; // more than an input's buffer holds

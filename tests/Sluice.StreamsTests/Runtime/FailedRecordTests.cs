@@ -15,6 +15,7 @@ public sealed class FailedRecordTests : ShopFixture
     private volatile bool _isRepaired;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_failing_record_blocks_only_its_task_and_its_attempts_leave_nothing_behind()
     {
         await SendAsync(A, "good", "bad", "good");
@@ -32,6 +33,7 @@ public sealed class FailedRecordTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_dead_letter_has_the_headers_of_listeners_and_commits_with_its_offset()
     {
         Settings[WhenExhausted] = "DeadLetter";
@@ -75,6 +77,7 @@ public sealed class FailedRecordTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_result_that_the_broker_refuses_blocks_only_its_task_until_it_fits()
     {
         await Kafka.Admin.AlterConfigAsync(ConfigTarget.Topic("out"), [ConfigChange.Set("max.message.bytes", "500")], false, Token);
@@ -102,6 +105,7 @@ public sealed class FailedRecordTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Serdes_get_their_schemas_and_no_record_is_given_up_while_their_registry_is_down()
     {
         Settings[WhenExhausted] = "Skip";

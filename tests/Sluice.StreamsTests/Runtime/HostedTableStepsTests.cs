@@ -57,6 +57,7 @@ public sealed class HostedTableStepsTests : ShopFixture
     [InlineData(false, false, "", 2)]
     [InlineData(true, false, "Oslo", 1)]
     [InlineData(true, true, "Oslo", 1)]
+    [Trait("Category", "Slow")]
     public async Task A_table_that_is_newer_than_the_stream_has_its_partners_only_if_it_is_loaded_first(
         bool loadsFirst, bool isRepartitioned, string results, int unmatched)
     {

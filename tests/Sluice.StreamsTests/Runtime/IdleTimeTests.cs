@@ -44,6 +44,7 @@ public sealed class IdleTimeTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_merged_update_is_not_overtaken_by_a_newer_one_whose_interval_ends_first()
     {
         await SendAsync([At(1, D, "bad"), At(50, A, "x")]);
@@ -98,6 +99,7 @@ public sealed class IdleTimeTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_clock_closes_windows_and_joins_after_the_backlog_and_then_nothing_is_sent()
     {
         Settings["Kafka:Streams:shop:IdleClockDelay"] = "5s";
@@ -122,6 +124,7 @@ public sealed class IdleTimeTests : ShopFixture
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task A_clock_timer_waits_for_the_backlog_that_cancels_it(bool isRepartitioned)
     {
         await SendAsync([At(0, A, "set"), .. Enumerable.Repeat(At(1, A, "wait"), 9), At(2, A, "cancel"), At(3, D, "set")]);
@@ -138,6 +141,7 @@ public sealed class IdleTimeTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Windows_wait_for_a_partition_that_the_input_has_just_got()
     {
         Instance shop = await StartAsync(CountValues);

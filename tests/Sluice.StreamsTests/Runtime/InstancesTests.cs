@@ -33,6 +33,7 @@ public sealed class InstancesTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_instance_that_is_cut_off_from_its_group_stops_answering_when_its_session_ends()
     {
         await SendAsync(A, "x");
@@ -54,6 +55,7 @@ public sealed class InstancesTests : ShopFixture
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task A_rolling_deployment_that_adds_steps_keeps_the_named_state(bool isStatic)
     {
         await SendAsync(A, "x");

@@ -41,6 +41,7 @@ public sealed class ObservationTests : ShopFixture
     [InlineData(0, 1, "Healthy")]
     [InlineData(0, 1000, "Degraded Many records")]
     [InlineData(30, 1, "Degraded .*time in the future")]
+    [Trait("Category", "Slow")]
     public async Task Late_records_degrade_the_health_unless_they_are_stragglers(int minutesAhead, int late, string expected)
     {
         var record = new ProducerRecord<string, string>("in", A, "x") { Timestamp = Cluster.Time.GetUtcNow().AddMinutes(minutesAhead) };

@@ -6,6 +6,7 @@ namespace Sluice.StreamsTests.Runtime;
 public sealed class PlacementTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Groups_settle_evenly_without_two_owners_and_a_new_instance_takes_only_its_share()
     {
         for (int seed = 0; seed < 60; seed++)

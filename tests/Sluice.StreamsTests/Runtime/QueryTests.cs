@@ -15,6 +15,7 @@ namespace Sluice.StreamsTests.Runtime;
 public sealed class QueryTests : ShopFixture
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Each_instance_serves_all_keys_over_HTTP_and_never_a_part_of_them()
     {
         string[] keys = ["%2F", A, "a/../b?c#d", D, "차"];
@@ -41,6 +42,7 @@ public sealed class QueryTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Stale_queries_answer_from_standbys_and_without_contact_with_the_group()
     {
         Settings["Kafka:Streams:shop:AllowStaleQueries"] = "true";

@@ -8,6 +8,7 @@ public sealed class StartChecksTests : ShopFixture
     private static readonly string[] Keys = [.. Enumerable.Range(0, 40).Select(number => $"key{number}")];
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_table_from_librdkafka_fails_the_start_before_any_commit_and_the_remedy_joins_all_records()
     {
         await Kafka.Admin.CreateTopicAsync("rows", 2, cancellationToken: Token);
@@ -34,6 +35,7 @@ public sealed class StartChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Inputs_that_agree_on_another_partitioner_are_joined_and_queried_and_those_that_differ_are_refused()
     {
         foreach (string topic in (string[])["rows", "java"]) await Kafka.Admin.CreateTopicAsync(topic, 2, cancellationToken: Token);
@@ -52,6 +54,7 @@ public sealed class StartChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task State_after_a_repartition_survives_more_input_partitions_but_refuses_another_partitioner()
     {
         await WriteKeysAsync("in", Partitioner.Murmur2Random);
@@ -69,6 +72,7 @@ public sealed class StartChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_input_before_a_repartition_can_grow_while_the_application_runs()
     {
         await SendAsync(A, "x");
@@ -84,6 +88,7 @@ public sealed class StartChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_new_aggregation_is_refused_only_after_its_table_has_got_rows_also_if_its_topic_exists()
     {
         await RunAsync(streams => streams.Table<string, string>("in"));
@@ -102,6 +107,7 @@ public sealed class StartChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_new_foreign_key_join_is_refused_if_its_left_table_has_rows_but_finds_the_old_rows_of_its_right_table()
     {
         await Kafka.Admin.CreateTopicAsync("cities", 1, cancellationToken: Token);
@@ -117,6 +123,7 @@ public sealed class StartChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_type_that_cannot_be_stored_fails_the_start_unless_its_step_has_run_before()
     {
         Assert.Matches($"SLU5320.*{Changelog}.*can't be created", await FailAsync(Keep<IComparable>));

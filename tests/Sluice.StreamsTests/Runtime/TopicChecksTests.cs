@@ -19,6 +19,7 @@ public sealed class TopicChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_changed_partition_count_fails_the_start_and_the_remedy_keeps_the_state()
     {
         await CountOneAndStopAsync();
@@ -40,6 +41,7 @@ public sealed class TopicChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_deleted_or_emptied_changelog_is_refused_until_the_offsets_are_reset()
     {
         await CountOneAndStopAsync();
@@ -57,6 +59,7 @@ public sealed class TopicChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_changelog_that_is_deleted_under_a_running_application_stops_the_host()
     {
         Instance shop = await StartAsync(Count, configure: Quiet);
@@ -70,6 +73,7 @@ public sealed class TopicChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Input_that_was_deleted_too_early_is_counted_and_shown_or_refused()
     {
         await CountOneAndStopAsync();
@@ -101,6 +105,7 @@ public sealed class TopicChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_repartition_topic_is_purged_up_to_what_is_committed_and_no_further()
     {
         await SendAsync(A, "good", "bad");
@@ -115,6 +120,7 @@ public sealed class TopicChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_missing_input_is_awaited_and_named_by_the_health_check()
     {
         await Kafka.Admin.DeleteTopicAsync("in", Token);
@@ -131,6 +137,7 @@ public sealed class TopicChecksTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_application_without_state_reads_partitions_that_are_added()
     {
         Instance shop = await StartAsync(streams => streams.From<string, string>("in").To("out"), configure: Quiet);

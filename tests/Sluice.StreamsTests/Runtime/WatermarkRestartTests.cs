@@ -9,6 +9,7 @@ public sealed class WatermarkRestartTests : ShopFixture
     private volatile bool _isStuck;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Windows_after_a_foreign_key_join_go_on_after_a_restart_with_lag_in_only_one_partition()
     {
         await Kafka.Admin.CreateTopicAsync("customers", 2, cancellationToken: Token);

@@ -12,6 +12,7 @@ public sealed class WatermarkTests : ShopFixture
     private volatile bool _isStuck;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_backlog_in_several_partitions_passes_a_repartition_without_becoming_late()
     {
         const int Records = 9000;
@@ -26,6 +27,7 @@ public sealed class WatermarkTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_task_that_starts_far_behind_its_writers_keeps_the_order_without_holding_all_of_its_lag()
     {
         const int Records = 2400;
@@ -55,6 +57,7 @@ public sealed class WatermarkTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_join_waits_for_the_backlog_of_an_input_that_is_still_being_repartitioned()
     {
         const int Orders = 40;
@@ -75,6 +78,7 @@ public sealed class WatermarkTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_record_that_arrives_while_a_join_waits_gets_a_wait_of_its_own()
     {
         await Kafka.Admin.CreateTopicAsync("customers", 1, cancellationToken: Token);
@@ -117,6 +121,7 @@ public sealed class WatermarkTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_backlog_does_not_become_late_when_tasks_commit_one_by_one_after_failed_commits()
     {
         await SendSecondsAsync(0, 1);
@@ -130,6 +135,7 @@ public sealed class WatermarkTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_outage_of_all_partitions_does_not_use_up_the_timeout()
     {
         await SendSecondsAsync(0, 1);
@@ -147,6 +153,7 @@ public sealed class WatermarkTests : ShopFixture
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task An_instance_waits_for_the_backlog_of_another_until_that_recovers_or_is_replaced(bool isReplaced)
     {
         Settings["Kafka:Streams:shop:PaceTimeout"] = "600s";
@@ -164,6 +171,7 @@ public sealed class WatermarkTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_instance_says_when_it_stops_waiting_for_another()
     {
         Settings["Kafka:Streams:shop:PaceTimeout"] = "500ms";
@@ -199,6 +207,7 @@ public sealed class WatermarkTests : ShopFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_idle_partition_of_another_instance_holds_nothing_up()
     {
         (Instance one, _) = await StartTwoAsync();

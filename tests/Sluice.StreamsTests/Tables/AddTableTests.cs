@@ -62,6 +62,7 @@ public sealed class AddTableTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Slow")]
     public async Task A_deleted_topic_is_unhealthy_and_its_successor_replaces_all_rows(int partitions)
     {
         await PutAsync("old", 1);
@@ -78,6 +79,7 @@ public sealed class AddTableTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_key_whose_tombstone_was_compacted_during_an_outage_is_gone_afterwards()
     {
         await PutAsync("deleted", 1);

@@ -42,6 +42,7 @@ public sealed class HttpServerTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Idle_clients_keep_nobody_from_the_pages()
     {
         CancellationToken cancelled = TestContext.Current.CancellationToken;

@@ -40,6 +40,7 @@ public sealed class NodeOutputTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Lines_that_come_after_the_end_are_not_reported_as_lost()
     {
         using var gate = new ManualResetEventSlim();

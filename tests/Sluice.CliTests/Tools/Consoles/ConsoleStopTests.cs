@@ -34,6 +34,7 @@ public sealed class ConsoleStopTests(ConsoleStopTests.Node node) : IClassFixture
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_record_that_cannot_be_formatted_is_not_committed()
     {
         Produce("typed", "ab\nabc\ncd\n");

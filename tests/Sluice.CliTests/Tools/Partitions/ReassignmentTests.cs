@@ -42,6 +42,7 @@ public sealed class ReassignmentTests
     public void What_follows_the_first_value_is_ignored() => Assert.Empty(Parse("{} and more").Partitions);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_proposal_puts_the_replicas_of_a_partition_into_different_racks()
     {
         ReassignmentFile current = CreateFile([.. Enumerable.Repeat<int[]>([1, 2], 12)]);

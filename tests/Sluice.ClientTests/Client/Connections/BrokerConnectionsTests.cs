@@ -74,6 +74,7 @@ public class BrokerConnectionsTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Invented_addresses_do_not_take_all_sockets()
     {
         await using BrokerConnections connections = Create(_closing.DialAsync);

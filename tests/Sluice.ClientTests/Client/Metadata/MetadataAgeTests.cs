@@ -14,6 +14,7 @@ public sealed class MetadataAgeTests
     [Theory]
     [InlineData(1)]
     [InlineData(10)]
+    [Trait("Category", "Slow")]
     public async Task A_producer_notices_new_partitions_whatever_others_ask_for(int minutesBetweenRecords)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(cancellationToken: Token);

@@ -9,6 +9,7 @@ namespace Sluice.Tests.Client.Threading;
 public sealed class LogRelayTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_logger_may_wait_for_the_client_whose_line_it_writes()
     {
         ClientRuntime? runtime = null;

@@ -106,6 +106,7 @@ public sealed class ChangeTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_producer_without_acknowledgements_finds_the_new_leader_of_a_topic_that_it_rarely_uses()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(static options => options.Brokers = 2, Token);

@@ -12,6 +12,7 @@ public sealed class ClientLoginTests : SecuredClusterTest
     [InlineData(SaslMechanism.ScramSha256, true)]
     [InlineData(SaslMechanism.ScramSha512, false)]
     [InlineData(SaslMechanism.OAuthBearer, false)]
+    [Trait("Category", "Slow")]
     public async Task A_client_logs_in_over_TLS_and_faults_still_work(SaslMechanism mechanism, bool usesTcp)
     {
         await using TestCluster cluster = await StartAsync(o => (o.UseTls, o.UseTcp, o.SaslMechanisms) = (true, usesTcp, [mechanism]));
@@ -57,6 +58,7 @@ public sealed class ClientLoginTests : SecuredClusterTest
     [InlineData("sasl.password=hunter2", "SLU8002")]
     [InlineData("sasl.mechanism=SCRAM-SHA-512", "SLU8003")]
     [InlineData("ssl.ca.pem", "SLU8010")]
+    [Trait("Category", "Slow")]
     public async Task A_refusal_fails_every_kind_of_call_without_a_retry(string setting, string id)
     {
         await using TestCluster cluster = await StartAsync(static o => (o.UseTls, o.SaslMechanisms) = (true, [SaslMechanism.Plain]));
@@ -108,6 +110,7 @@ public sealed class ClientLoginTests : SecuredClusterTest
     [Theory]
     [InlineData("classic")]
     [InlineData("consumer")]
+    [Trait("Category", "Slow")]
     public async Task Producers_and_consumers_go_on_where_they_were_when_their_user_is_back(string protocol)
     {
         const SaslMechanism Scram = SaslMechanism.ScramSha256;

@@ -72,6 +72,7 @@ public sealed class HangingTests : ClusterTest
     [Theory]
     [InlineData(ApiKey.ConsumerGroupHeartbeat, ErrorCode.FencedMemberEpoch)]
     [InlineData(ApiKey.Fetch, ErrorCode.OffsetOutOfRange)]
+    [Trait("Category", "Slow")]
     public async Task A_refusal_that_comes_again_and_again_is_not_tried_without_a_pause(ApiKey api, ErrorCode error)
     {
         const int Attempts = 6;

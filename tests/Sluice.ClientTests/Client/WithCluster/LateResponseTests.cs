@@ -153,6 +153,7 @@ public sealed class LateResponseTests : IAsyncLifetime
     [InlineData(null)]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
+    [Trait("Category", "Slow")]
     public async Task A_consumer_leaves_a_silent_leader_and_coordinator(GroupProtocol? protocol)
     {
         await using IProducer<string, string> producer = CreateProducer(isIdempotent: true);
@@ -231,6 +232,7 @@ public sealed class LateResponseTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Slow")]
     public async Task Brokers_that_failed_for_a_moment_are_asked_again_while_the_last_one_is_silent(bool isRefusal)
     {
         await _other.Admin.AlterGroupOffsetsAsync("g", [new(Topic, 0, 0)], Token); // creates the topic of the offsets

@@ -10,6 +10,7 @@ public sealed class PositionTests : ClusterTest
     private static readonly TopicPartitionOffset Beginning = new(Topic, 0, Offset.Beginning);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Reading_from_a_time_begins_there_however_long_joining_takes()
     {
         DateTimeOffset start = Cluster.Time.GetUtcNow();
@@ -25,6 +26,7 @@ public sealed class PositionTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Reading_without_a_group_includes_partitions_that_are_added()
     {
         await WriteAsync("old");
@@ -39,6 +41,7 @@ public sealed class PositionTests : ClusterTest
 
     /// <summary>Apache Kafka deletes offsets that are not committed again.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_position_is_committed_again_although_it_has_not_changed()
     {
         await WriteAsync("a");

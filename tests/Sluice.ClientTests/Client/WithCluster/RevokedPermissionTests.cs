@@ -43,6 +43,7 @@ public sealed class RevokedPermissionTests : SecuredClusterTest
     [InlineData("classic", ErrorCode.TopicAuthorizationFailed)]
     [InlineData("consumer", ErrorCode.GroupAuthorizationFailed)]
     [InlineData("consumer", ErrorCode.TopicAuthorizationFailed)]
+    [Trait("Category", "Slow")]
     public async Task A_consumer_is_told_and_later_goes_on_behind_its_last_record(string protocol, ErrorCode expected)
     {
         Acl revoked = expected == ErrorCode.GroupAuthorizationFailed ? ReadGroup : ReadTopic;

@@ -25,6 +25,7 @@ public sealed class SessionRenewalTests : SecuredClusterTest
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Records_that_are_under_way_keep_their_order_without_a_retry()
     {
         await using TestCluster cluster = await StartAsync(LimitSessions);
@@ -43,6 +44,7 @@ public sealed class SessionRenewalTests : SecuredClusterTest
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_request_behind_a_fetch_that_outlasts_the_session_waits_for_the_new_one()
     {
         await using TestCluster cluster = await StartAsync(LimitSessions);

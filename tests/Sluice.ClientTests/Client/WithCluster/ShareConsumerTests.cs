@@ -46,6 +46,7 @@ public sealed class ShareConsumerTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_record_that_cant_be_read_is_released_or_handed_over_with_its_failure()
     {
         await WriteAsync("no number");

@@ -22,6 +22,7 @@ public sealed class TransactionalLoopTests : ClusterTest
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Category", "Slow")]
     public async Task A_batch_that_comes_again_after_an_unknown_commit_is_written_once(bool isCommitted)
     {
         await WriteAsync("a", "b");

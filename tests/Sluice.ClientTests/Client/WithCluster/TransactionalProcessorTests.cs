@@ -11,6 +11,7 @@ public sealed class TransactionalProcessorTests : ClusterTest
     [Theory]
     [InlineData(GroupProtocol.Classic, ApiKey.TxnOffsetCommit, ErrorCode.IllegalGeneration)]
     [InlineData(GroupProtocol.Consumer, ApiKey.Produce, ErrorCode.TransactionAbortable)]
+    [Trait("Category", "Slow")]
     public async Task An_aborted_batch_comes_again(GroupProtocol protocol, ApiKey api, ErrorCode code)
     {
         await WriteAsync("a", "b");
@@ -56,6 +57,7 @@ public sealed class TransactionalProcessorTests : ClusterTest
     }
 
     [Theory, InlineData(false), InlineData(true)]
+    [Trait("Category", "Slow")]
     public async Task A_stop_while_a_record_is_under_way_ends_the_run_as_canceled(bool addsMore)
     {
         await WriteAsync("a");
@@ -79,6 +81,7 @@ public sealed class TransactionalProcessorTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_batch_whose_commit_was_unknown_for_a_while_does_not_come_again()
     {
         await WriteAsync("a");
@@ -105,6 +108,7 @@ public sealed class TransactionalProcessorTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_batch_that_always_takes_too_long_ends_the_run_and_is_not_lost()
     {
         await WriteAsync("a");

@@ -29,6 +29,7 @@ public sealed class TransactionalProducerTests : ClusterTest
     [InlineData(1, ApiKey.AddOffsetsToTxn, ErrorCode.GroupAuthorizationFailed, false)]
     [InlineData(2, ApiKey.TxnOffsetCommit, ErrorCode.IllegalGeneration, true)]
     [InlineData(2, ApiKey.EndTxn, ErrorCode.TransactionAbortable, true)]
+    [Trait("Category", "Slow")]
     public async Task A_failure_that_nobody_awaits_aborts_and_the_producer_goes_on(short version, ApiKey api, ErrorCode code, bool retry)
     {
         var producer = await CreateAsync(version);

@@ -23,6 +23,7 @@ public sealed class TcpDialerTests : IDisposable
         Assert.Equal(IPAddress.Loopback, await WinnerAsync(Second, IPAddress.IPv6Loopback, IPAddress.Loopback));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_silent_address_does_not_keep_the_next_waiting()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux ignores connections while the queue of a listener is full");

@@ -12,6 +12,7 @@ public sealed class HttpProviderNetworkTests
     private const int PatienceMs = 600_000;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_response_that_never_ends_is_given_up() => Assert.Contains(
         "in time", (await Assert.ThrowsAsync<IOException>(() => PostAsync("200 OK\r\nContent-Length: 9\r\n\r\nabc", 500))).Message);
 

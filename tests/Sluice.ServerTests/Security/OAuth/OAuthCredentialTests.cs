@@ -61,6 +61,7 @@ public sealed class OAuthCredentialTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_token_that_a_server_has_refused_is_replaced_soon()
     {
         OAuthCredential credential = Create();

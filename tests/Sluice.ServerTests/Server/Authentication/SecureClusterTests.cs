@@ -81,10 +81,12 @@ public sealed class SecureClusterTests
         Create("SASL_PLAINTEXT", (ControllerEntry, SteppedLogins.Entry("SCRAM-SHA-256", "node", "wrong"))), "invalid credentials");
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_node_that_does_not_trust_the_others_says_so_but_not_every_time() => AssertRefused(
         Create("SSL", ("ssl.truststore.certificates", new DevelopmentCertificates(SteppedTls.Start).AuthorityPem)), "CN=node");
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_node_refuses_a_trusted_certificate_for_another_host()
     {
         IssuedCertificate other = SteppedTls.Authority.IssueNode("CN=node-1", "node-1.example.com");
@@ -94,6 +96,7 @@ public sealed class SecureClusterTests
     [Theory]
     [InlineData("https", true)]
     [InlineData("", false)]
+    [Trait("Category", "Slow")]
     public void A_broker_with_a_certificate_for_another_host_has_not_caught_up_if_brokers_verify_hosts(string algorithm, bool isRefused)
     {
         IssuedCertificate other = SteppedTls.Authority.IssueNode("CN=node-1", "node-1.example.com");

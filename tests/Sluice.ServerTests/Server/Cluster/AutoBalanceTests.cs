@@ -34,6 +34,7 @@ public sealed class AutoBalanceTests
 
     [Fact]
     [TakesEffect(Enable, Balanced)]
+    [Trait("Category", "Slow")]
     public void A_new_broker_is_filled_once_that_is_turned_on_and_a_dead_controller_is_replaced()
     {
         Assert.False(_cluster.RunUntil(() => Image.Topics.CountReplicas(4) > 0, maxMs: 15_000));

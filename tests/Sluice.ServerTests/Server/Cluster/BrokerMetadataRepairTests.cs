@@ -17,6 +17,7 @@ public sealed class BrokerMetadataRepairTests
     [InlineData(MetadataHarm.DiskGone, false, true)]
     [InlineData(MetadataHarm.BitInRecords, true, true)]
     [InlineData(MetadataHarm.DiskGone, true, false)]
+    [Trait("Category", "Slow")]
     public void A_broker_keeps_its_partitions_when_its_metadata_is_lost(MetadataHarm harm, bool isVoter, bool isDynamic)
     {
         SteppedCluster cluster = ClusterFixture.Run(

@@ -142,6 +142,7 @@ public sealed class DamagedStartTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
+    [Trait("Category", "Slow")]
     public void Records_that_have_expired_on_the_only_sound_replica_do_not_keep_the_others_damaged(int firstDamaged)
     {
         _cluster.Write(18);

@@ -27,6 +27,7 @@ public sealed class EmptiedFilesTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Deleted_segments_come_back_although_nobody_reads_them()
     {
         foreach (long baseOffset in Segments) Harmed.Disk.DeleteFile(PathOf(baseOffset));

@@ -45,6 +45,7 @@ public sealed class LostInventoryTests
 
     [Theory]
     [MemberData(nameof(Segments))]
+    [Trait("Category", "Slow")]
     public void A_segment_is_taken_for_neither_compaction_nor_retention(Loss loss, bool isKilled, int baseOffset)
     {
         DamagedCluster cluster = DamageScenes.WriteKeys();

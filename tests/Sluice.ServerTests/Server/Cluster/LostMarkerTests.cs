@@ -25,6 +25,7 @@ public sealed class LostMarkerTests
     [InlineData("aborted", "committed", 3)]
     [InlineData("committed", "aborted", 1)]
     [InlineData("committed", "aborted", 3)]
+    [Trait("Category", "Slow")]
     public void All_replicas_serve_only_the_committed_record_also_one_that_is_copied_later(string first, string second, long lost)
     {
         End(Begin("p", first), isCommit: first == "committed");

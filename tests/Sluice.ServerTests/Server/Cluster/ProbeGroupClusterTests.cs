@@ -12,6 +12,7 @@ public sealed class ProbeGroupClusterTests
     private static SickCluster CreateCluster() => new(size: 10, replicas: [[5, 6, 8], [7, 9, 10], [4, 1, 2], [3, 4, 7]]);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void An_idle_broker_has_no_more_connections_and_traffic_in_a_larger_cluster()
     {
         (int Connections, long Bytes) small = MeasureIdleBroker(brokers: 7), large = MeasureIdleBroker(brokers: 14);
@@ -21,6 +22,7 @@ public sealed class ProbeGroupClusterTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_cut_between_a_leader_and_a_follower_of_another_group_is_cured_and_all_nodes_name_the_same_end()
     {
         SickCluster cluster = CreateCluster();

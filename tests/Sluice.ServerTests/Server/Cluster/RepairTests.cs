@@ -41,6 +41,7 @@ public sealed class RepairTests
 
     [Theory]
     [MemberData(nameof(HarmNames))]
+    [Trait("Category", "Slow")]
     public void A_replica_that_was_harmed_while_it_was_stopped_becomes_equal_to_the_others(string harm)
     {
         var cluster = new DamagedCluster();

@@ -11,6 +11,7 @@ namespace Sluice.Tests.Server.Cluster;
 public sealed class StopStepsTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_node_with_all_features_leaves_no_lane_behind()
     {
         SteppedCluster cluster = Start(

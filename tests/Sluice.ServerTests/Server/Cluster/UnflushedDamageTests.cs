@@ -94,6 +94,7 @@ public sealed class UnflushedDamageTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
+    [Trait("Category", "Slow")]
     public void A_first_segment_that_is_lost_before_its_flush_is_fetched_again(bool isPowerCut, bool keepsIndexes)
     {
         DamagedCluster cluster = WriteUnflushed(replicas: 3);

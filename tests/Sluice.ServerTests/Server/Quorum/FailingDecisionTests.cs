@@ -24,6 +24,7 @@ public sealed class FailingDecisionTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Independent_records_are_written_in_several_batches()
     {
         using MetadataFixture node = new MetadataFixture().RunWithBroker();
@@ -36,6 +37,7 @@ public sealed class FailingDecisionTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Records_of_a_client_that_would_take_too_much_memory_are_refused()
     {
         using MetadataFixture node = new MetadataFixture().RunWithBroker();

@@ -115,6 +115,7 @@ public sealed class QuorumOverNetworkTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public void Brokers_soon_find_the_successor_of_a_leader_that_is_silent(bool isDynamic)
     {
         SteppedCluster cluster = ClusterFixture.Run(12, static id => id <= 3 ? ProcessRoles.Controller : ProcessRoles.Broker, isDynamic);

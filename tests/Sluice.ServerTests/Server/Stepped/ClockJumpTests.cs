@@ -83,6 +83,7 @@ public sealed class ClockJumpTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Slow")]
     public void Retention_deletes_no_records_if_the_node_starts_before_the_clock_is_right(int starts)
     {
         SteppedNode node = SteppedNode.Running();

@@ -47,6 +47,7 @@ public sealed class FullDiskTests
     [Theory]
     [InlineData(2 << 20, true)]
     [InlineData(40 << 20, false)]
+    [Trait("Category", "Slow")]
     public void Compaction_leaves_space_for_appends(int segmentBytes, bool isPossible)
     {
         _client.CreateTopic("t", 1, ("segment.bytes", $"{segmentBytes}"), ("retention.ms", "-1"));

@@ -40,6 +40,7 @@ public sealed class GroupLoadingTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_damaged_bit_affects_only_its_own_record()
     {
         List<int> positions = BatchPositions();

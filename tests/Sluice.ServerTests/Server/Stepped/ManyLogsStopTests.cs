@@ -22,6 +22,7 @@ public sealed class ManyLogsStopTests : IDiskFaults
     [Theory]
     [InlineData(120, 2)]
     [InlineData(1_100, 3)]
+    [Trait("Category", "Slow")]
     public void Many_logs_share_few_flushes_and_lose_nothing_in_a_power_cut_afterwards(int partitions, int flushes)
     {
         Fill(partitions);

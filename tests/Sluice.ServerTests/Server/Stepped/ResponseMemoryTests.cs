@@ -28,6 +28,7 @@ public sealed class ResponseMemoryTests
     [Theory]
     [InlineData(15)]
     [InlineData(250)]
+    [Trait("Category", "Slow")]
     public void Many_clients_that_receive_nothing_hold_little_more_than_the_overdraft(int offsets)
     {
         Commit(offsets);

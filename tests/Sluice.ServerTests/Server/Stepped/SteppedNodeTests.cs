@@ -55,6 +55,7 @@ public sealed class SteppedNodeTests
 
     /// <summary>A leadership has to wait for other work on its log, and clients would get errors meanwhile.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_node_leads_its_partitions_when_it_accepts_connections_even_if_retention_is_due()
     {
         for (ulong seed = 1; seed <= 50; seed++)

@@ -34,6 +34,7 @@ public sealed class VanishedFilesTests
     [InlineData(".index", false)]
     [InlineData(".timeindex", true)]
     [InlineData(".timeindex", false)]
+    [Trait("Category", "Slow")]
     public void Old_records_stay_readable_without_the_indexes_that_speed_up_their_search(string suffix, bool isGone)
     {
         SteppedClient client = _node.Connect();

@@ -33,6 +33,7 @@ public sealed class MetadataDamageTests(ITestOutputHelper output)
     [InlineData(".checkpoint")]
     [InlineData("quorum-state")]
     [InlineData("leader-epoch-checkpoint")]
+    [Trait("Category", "Slow")]
     public void A_changed_bit_is_refused_or_harmless(string ending)
     {
         foreach (DiskEntry entry in Files(ending))

@@ -89,6 +89,7 @@ public sealed class LogCleanerTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Retention_goes_on_although_the_last_write_to_the_disk_was_slow()
     {
         _client.CreateTopic("c");

@@ -81,6 +81,7 @@ public sealed class LargeMetadataTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Slow")]
     public void Hundreds_of_clients_that_ask_at_once_are_all_served_without_a_long_step_of_the_loop(bool namesTopics)
     {
         SteppedClient[] clients = [.. Enumerable.Range(0, 300).Select(_ => _node.Connect().LogIn(SteppedLogins.NodeUser))];

@@ -225,6 +225,7 @@ public sealed class ProduceRequestTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_limit_of_decompressed_bytes_applies_after_refused_batches()
     {
         var zstd = new RecordBatchSettings { Codec = CompressionType.Zstd };

@@ -110,6 +110,7 @@ public sealed class TelemetryRequestTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Clients_that_push_much_make_room_for_each_other()
     {
         const int clients = 100;
