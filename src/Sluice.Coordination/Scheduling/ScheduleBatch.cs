@@ -13,8 +13,6 @@ internal sealed class ScheduleBatch(in RecordBatchSettings settings) : IDisposab
     private readonly RecordBatchBuilder _builder = new(in settings);
     private readonly BoundedBuffer _headers = new(int.MaxValue);
 
-    public bool IsEmpty => _builder.RecordCount == 0;
-
     /// <summary>Returns the timestamp of a delivered record.</summary>
     /// <param name="dueMs">When the record was due.</param>
     /// <param name="timeMs">The cluster's agreed time.</param>

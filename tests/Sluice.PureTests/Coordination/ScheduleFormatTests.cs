@@ -124,6 +124,14 @@ public sealed class ScheduleFormatTests
         Assert.Null(ScheduleNote.TryRead(Convert.FromHexString(hex), offset: 100));
 
     [Theory]
+    [InlineData("00" + "0000000000000005" + "0000000000000050" + "00000000000000")]
+    [InlineData("01" + "0000000000000005" + "0000000000000050" + "0000000000000007")]
+    [InlineData("00" + "0000000000000051" + "0000000000000050" + "0000000000000007")]
+    [InlineData("00" + "FFFFFFFFFFFFFFFF" + "0000000000000050" + "0000000000000007")]
+    public void A_value_that_no_leader_writes_is_no_copy_mark(string hex) =>
+        Assert.False(CopyMark.TryRead(Convert.FromHexString(hex), out _));
+
+    [Theory]
     [InlineData(ErrorCode.None, true, nameof(DeliveryOutcome.Delivered))]
     [InlineData(ErrorCode.NotLeaderOrFollower, false, nameof(DeliveryOutcome.Repeat))]
     [InlineData(ErrorCode.NotEnoughReplicasAfterAppend, false, nameof(DeliveryOutcome.Repeat))]

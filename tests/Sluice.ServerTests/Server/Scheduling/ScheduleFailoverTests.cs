@@ -35,6 +35,31 @@ public sealed class ScheduleFailoverTests
     }
 
     [Fact]
+    public void A_batch_whose_response_was_lost_is_not_stored_again_although_the_target_refuses_the_retry()
+    {
+        string value = new('x', 1_000);
+        Schedule(value, delayMs: 1_000);
+        Assert.True(_cluster.RunUntil(() => Node(2).Broker!.Parts.View.Current.Topics.Find("due")![0]!.Log!.HighWatermark == 1));
+        Node(1).Process!.Held = static lane => lane == "scheduler";
+        Node(2).Kill();
+        Pass(15_000);
+        Assert.Equal(ErrorCode.None, Node(1).Connect().AlterTopic("due", ("max.message.bytes", "500")));
+        Pass(1_000);
+        Node(1).Process!.Held = null;
+        Pass(15_000);
+        Assert.Equal("schedule-blocked", Assert.Single(ListFindings()));
+
+        Assert.Equal(ErrorCode.None, Node(1).Connect().AlterTopic("due", ("max.message.bytes", null)));
+        Pass(5_000);
+
+        Assert.Equal([value], Delivered());
+        Assert.Empty(ListFindings());
+
+        IEnumerable<string> ListFindings() => Node(1).Broker!.Parts.Seams.Standing.Findings
+            .Select(static finding => finding.Kind).Where(static kind => kind.StartsWith("schedule", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_delivery_that_has_begun_is_finished_although_its_record_is_cancelled_and_the_target_is_removed()
     {
         Schedule("a", delayMs: 1_000);
