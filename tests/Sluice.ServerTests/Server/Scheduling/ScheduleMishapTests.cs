@@ -105,9 +105,12 @@ public sealed class ScheduleMishapTests
     [Fact]
     public void If_the_target_refuses_a_batch_that_was_already_chosen_only_the_offending_record_is_held()
     {
+        Produce("earlier", In(0));
+        _node.RunFor(1_000);
         string dueAt = In(1_000);
         foreach (string value in (string[])["a", new string('x', 1_000), "b"]) Produce(value, dueAt);
-        _node.RunUntil(() => Log.LogEndOffset > 3);
+        long beginNoteOffset = Log.LogEndOffset;
+        _node.RunUntil(() => Log.LogEndOffset > beginNoteOffset);
 
         _node.Scheduler.Held = static lane => lane == "scheduler";
         Assert.Equal(ErrorCode.None, _client.AlterTopic("due", (MaxMessageBytes, "500")));
@@ -115,7 +118,7 @@ public sealed class ScheduleMishapTests
         _node.Scheduler.Held = null;
         _node.RunFor(5_000);
 
-        Assert.Equal(["a", "b"], Delivered());
+        Assert.Equal(["earlier", "a", "b"], Delivered());
         Assert.Contains("is larger than", Assert.Single(List().Scheduled.Records).Problem, StringComparison.Ordinal);
         Assert.True(Finding("schedule-held").IsProblem);
     }
