@@ -29,7 +29,11 @@ internal sealed class LoadRun(Options options) : IDisposable
         var comparison = new Comparison(options, new Random(options.Seed), tsv, _abandoned.Token);
         using var java = new JavaProducers();
         using var openMessaging = new JavaProgram("OpenMessaging.java", heapMiB: 1024);
-        var place = new RunPlace(_directory, options.SettingsFor, options.Rate) { Java = java, OpenMessaging = openMessaging };
+        using var backlogReader = new JavaProgram("OpenMessaging.java", heapMiB: 512);
+        var place = new RunPlace(_directory, options.SettingsFor, options.Rate)
+        {
+            Java = java, OpenMessaging = openMessaging, BacklogReader = backlogReader,
+        };
         var table = new ResultTable(Console.Out, options.Servers[0].Name, options.Servers.Exists(s => s.Kind == ServerKind.Floor));
         WriteConditions();
         table.WriteHeader();

@@ -10,6 +10,7 @@ internal sealed class OpenMessagingWorkload(OpenMessagingCell cell, Server serve
 {
     private const int RecordBytes = 1024;
     private const int BacklogPartitions = 12;
+    private const int WarmDrains = 5;
 
     /// <summary>Nearly every record is a request of its own at this rate, and three JVMs on two cores still keep up with it.</summary>
     private const int RecordsPerSecond = 400;
@@ -29,23 +30,20 @@ internal sealed class OpenMessagingWorkload(OpenMessagingCell cell, Server serve
     private Topic? _topic;
     private Topic? _backlog;
     private OpenMessagingClients? _clients;
+    private OpenMessagingClients? _backlogReader;
     private double _p99WithoutBacklog;
 
     private OpenMessagingClients Clients => _clients ?? throw new InvalidOperationException("the workload is not warm yet");
 
+    private double ClientCpuSeconds => _java.CpuSeconds + place.BacklogReader.CpuSeconds;
+
     public void Warm(double seconds)
     {
-        OpenClients();
+        string settingsFile = OpenClients();
         int window = cell.FindsPeak ? PeakWindow : SmallWindow;
         Clients.Saturate(window, seconds);
         WarmClients(window, mostSeconds: seconds);
-        if (cell.BacklogRecords > 0)
-        {
-            _backlog = new Topic(server, place, BacklogPartitions);
-            Clients.FillBacklog(_backlog.Name, BacklogPartitions, cell.BacklogRecords);
-            LogCache.Drop(server, _backlog.Name);
-            Clients.Pace(RecordsPerSecond, LeadInSeconds, drainsBacklog: true);
-        }
+        if (cell.BacklogRecords > 0) OpenBacklog(settingsFile);
         if (!cell.FindsPeak) JavaCompilers.RepeatUntilWarm(server, seconds, () => Clients.Pace(RecordsPerSecond, WarmStepSeconds));
         Clients.Pause();
     }
@@ -60,10 +58,10 @@ internal sealed class OpenMessagingWorkload(OpenMessagingCell cell, Server serve
 
     public Sample Run()
     {
-        double before = _java.CpuSeconds;
+        double before = ClientCpuSeconds;
         Traffic traffic = cell.FindsPeak
             ? Clients.Saturate(PeakWindow, RunSeconds)
-            : Clients.Pace(RecordsPerSecond, RunSeconds, drainsBacklog: _backlog is not null);
+            : Clients.Pace(RecordsPerSecond, RunSeconds, _backlogReader);
         return new Sample
         {
             Seconds = traffic.Seconds,
@@ -72,7 +70,7 @@ internal sealed class OpenMessagingWorkload(OpenMessagingCell cell, Server serve
             Latencies = traffic.Acknowledgements,
             Cost = cell.FindsPeak ? traffic.Seconds * 1e6 / traffic.Records : null,
             Also = FindAdditionalResult(traffic),
-            LoadSeconds = _java.CpuSeconds - before,
+            LoadSeconds = ClientCpuSeconds - before,
         };
     }
 
@@ -81,6 +79,7 @@ internal sealed class OpenMessagingWorkload(OpenMessagingCell cell, Server serve
     public void Dispose()
     {
         _clients?.Dispose();
+        _backlogReader?.Dispose();
         _topic?.Dispose();
         _backlog?.Dispose();
     }
@@ -92,7 +91,8 @@ internal sealed class OpenMessagingWorkload(OpenMessagingCell cell, Server serve
         return traffic.Deliveries.Percentile(0.99) / 1000;
     }
 
-    private void OpenClients()
+    /// <summary>Returns the file with the settings for connecting.</summary>
+    private string OpenClients()
     {
         _topic = new Topic(server, place, OpenMessagingCell.Partitions);
         IEnumerable<Endpoint> nodes = server.Nodes.Select(node => cell.HasTls ? node.SecureEndpoint : node.Endpoint);
@@ -102,6 +102,20 @@ internal sealed class OpenMessagingWorkload(OpenMessagingCell cell, Server serve
         File.WriteAllLines(file, settings);
         _clients = new OpenMessagingClients(_java, _topic.Name);
         _clients.Open(file, OpenMessagingCell.Partitions, cell.Producers, cell.Groups, cell.GroupSize);
+        return file;
+    }
+
+    private void OpenBacklog(string settingsFile)
+    {
+        _backlog = new Topic(server, place, BacklogPartitions);
+        Clients.FillBacklog(_backlog.Name, cell.BacklogRecords);
+        _backlogReader = new OpenMessagingClients(place.BacklogReader, _backlog.Name);
+        _backlogReader.OpenBacklog(settingsFile, BacklogPartitions, cell.Producers, cell.BacklogRecords);
+        for (int i = 0; i < WarmDrains; i++)
+        {
+            LogCache.Drop(server, _backlog.Name);
+            Clients.Pace(RecordsPerSecond, LeadInSeconds, _backlogReader);
+        }
     }
 
     // While the clients' JVM compiles, it takes a core from the server and lengthens the latencies.

@@ -13,6 +13,9 @@ internal sealed record RunPlace(string Directory, Func<Servers.ServerSource, str
 
     public required JavaProgram OpenMessaging { get; init; }
 
+    /// <summary>Drains backlogs in a JVM of its own, so that collecting its garbage doesn't pause the measured producers.</summary>
+    public required JavaProgram BacklogReader { get; init; }
+
     /// <summary>Returns a new name. All names have the same length, so that all requests have the same size.</summary>
     public string NextTopic() => string.Create(
         System.Globalization.CultureInfo.InvariantCulture, $"load-{Environment.ProcessId % 100_000:D5}-{++_topics:D5}");

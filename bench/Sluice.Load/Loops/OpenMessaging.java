@@ -20,6 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -57,12 +58,16 @@ public class OpenMessaging {
     private static String execute(Session session, String[] words) throws IOException, InterruptedException {
         switch (words[0]) {
             case "open" -> session.open(Path.of(words[2]), number(words[3]), number(words[4]), number(words[5]), number(words[6]));
-            case "fill" -> session.fillBacklog(words[2], number(words[3]), number(words[4]));
+            case "fill" -> session.fillBacklog(words[2], number(words[3]));
+            case "open-backlog" -> session.openBacklog(Path.of(words[2]), number(words[3]), number(words[4]), number(words[5]));
+            case "drain" -> {
+                return Long.toString(session.drainBacklog());
+            }
             case "resume" -> session.setPaused(false);
             case "pause" -> session.setPaused(true);
             case "close" -> session.close();
             case "pace" -> {
-                return session.pace(number(words[2]), number(words[3]), Boolean.parseBoolean(words[4]));
+                return session.pace(number(words[2]), number(words[3]));
             }
             case "saturate" -> {
                 return session.saturate(number(words[2]), number(words[3]));
@@ -154,19 +159,18 @@ public class OpenMessaging {
 
     /** The latencies of one command. They begin when a record was due, so that a sender that is held up hides no waiting. */
     private static final class Latencies {
-        private final IntStream.Builder microseconds = IntStream.builder();
-        private long lastCountedDueNanos = Long.MAX_VALUE;
+        private final long startNanos = System.nanoTime();
+
+        // The upper half of an entry is the due time, and the lower half is the latency. Both are microseconds.
+        private final LongStream.Builder entries = LongStream.builder();
 
         synchronized void add(long dueNanos) {
-            if (dueNanos <= lastCountedDueNanos) microseconds.add((int) ((System.nanoTime() - dueNanos) / 1000));
+            entries.add(((dueNanos - startNanos) / 1000) << Integer.SIZE | (System.nanoTime() - dueNanos) / 1000);
         }
 
-        synchronized void ignoreLaterRecords() {
-            lastCountedDueNanos = System.nanoTime();
-        }
-
+        /** Lists the latencies in the order in which their records were due. */
         synchronized String finish() {
-            return microseconds.build().mapToObj(Integer::toString).collect(Collectors.joining(","));
+            return entries.build().sorted().mapToObj(entry -> Integer.toString((int) entry)).collect(Collectors.joining(","));
         }
     }
 
@@ -190,6 +194,7 @@ public class OpenMessaging {
         private boolean isClosed;
         private long sent;
         private KafkaConsumer<byte[], byte[]> backlogConsumer;
+        private int backlogProducers;
         private int backlogRecords;
 
         Session(String topic) {
@@ -198,9 +203,7 @@ public class OpenMessaging {
 
         /** Returns when each group has spread the partitions over all its members. */
         void open(Path settings, int partitions, int producerCount, int groupCount, int groupSize) throws IOException {
-            try (var file = Files.newBufferedReader(settings)) {
-                connection.load(file);
-            }
+            loadConnection(settings);
             var assigned = new AtomicIntegerArray(groupCount * groupSize);
             for (int group = 0; group < groupCount; group++) {
                 var receipts = new Receipts(partitions, producerCount);
@@ -220,7 +223,7 @@ public class OpenMessaging {
             await(() -> isSpread(assigned, groupCount * partitions), () -> "the members have these numbers of partitions: " + assigned);
         }
 
-        void fillBacklog(String backlog, int partitions, int records) {
+        void fillBacklog(String backlog, int records) {
             var stored = new AtomicLong();
             for (long number = 1; number <= records && failure == null; number++) {
                 producerOf(number).send(Content.create(backlog, number, 0), (metadata, error) -> {
@@ -229,22 +232,39 @@ public class OpenMessaging {
                 });
             }
             await(() -> stored.get() == records, () -> stored + " of " + records + " records of the backlog are stored");
-            backlogRecords = records;
-            backlogConsumer = createConsumer(Map.of());
-            backlogConsumer.assign(IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(backlog, i)).toList());
         }
 
-        /** Sends at a fixed rate. If the backlog is drained meanwhile, only the latencies of that time count. */
-        String pace(int recordsPerSecond, int records, boolean drainsBacklog) throws InterruptedException {
+        /** Makes this session the reader of a backlog that another session has written to this session's topic. */
+        void openBacklog(Path settings, int partitions, int producerCount, int records) throws IOException {
+            loadConnection(settings);
+            backlogProducers = producerCount;
+            backlogRecords = records;
+            backlogConsumer = createConsumer(Map.of());
+            backlogConsumer.assign(IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList());
+        }
+
+        /** Reads the whole backlog as fast as possible, and returns how many nanoseconds that took. */
+        long drainBacklog() {
+            var receipts = new Receipts(backlogConsumer.assignment().size(), backlogProducers);
+            long start = System.nanoTime();
+            backlogConsumer.seekToBeginning(backlogConsumer.assignment());
+            while (receipts.count.get() < backlogRecords && System.nanoTime() - start < TIMEOUT_NANOS) {
+                for (var record : backlogConsumer.poll(POLL_TIME)) {
+                    if (receipts.check(record)) receipts.count.incrementAndGet();
+                }
+            }
+            receipts.expect(backlogRecords);
+            return System.nanoTime() - start;
+        }
+
+        /** Sends at a fixed rate. */
+        String pace(int recordsPerSecond, int records) {
             long start = begin();
-            Thread drain = createThread(this::drainBacklog);
-            if (drainsBacklog) drain.start();
             for (int i = 0; i < records && failure == null; i++) {
                 long due = start + i * NANOS_PER_SECOND / recordsPerSecond;
                 while (System.nanoTime() < due) LockSupport.parkNanos(due - System.nanoTime());
                 send(due);
             }
-            drain.join();
             return finish(start, records);
         }
 
@@ -280,6 +300,12 @@ public class OpenMessaging {
         private static boolean isSpread(AtomicIntegerArray assigned, int partitionsOfAllGroups) {
             var counts = IntStream.range(0, assigned.length()).map(assigned::get).summaryStatistics();
             return counts.getMin() > 0 && counts.getSum() == partitionsOfAllGroups;
+        }
+
+        private void loadConnection(Path settings) throws IOException {
+            try (var file = Files.newBufferedReader(settings)) {
+                connection.load(file);
+            }
         }
 
         private Properties settingsWith(Map<String, Object> own) {
@@ -325,20 +351,6 @@ public class OpenMessaging {
             } catch (InterruptedException error) {
                 throw new IllegalStateException(error);
             }
-        }
-
-        private void drainBacklog() {
-            var receipts = new Receipts(backlogConsumer.assignment().size(), producers.size());
-            backlogConsumer.seekToBeginning(backlogConsumer.assignment());
-            long start = System.nanoTime();
-            while (receipts.count.get() < backlogRecords && System.nanoTime() - start < TIMEOUT_NANOS) {
-                for (var record : backlogConsumer.poll(POLL_TIME)) {
-                    if (receipts.check(record)) receipts.count.incrementAndGet();
-                }
-            }
-            acknowledgements.ignoreLaterRecords();
-            deliveries.ignoreLaterRecords();
-            receipts.expect(backlogRecords);
         }
 
         private KafkaProducer<byte[], byte[]> producerOf(long number) {

@@ -13,39 +13,52 @@ internal sealed class OpenMessagingClients(JavaProgram java, string topic) : IDi
     public void Open(string settingsFile, int partitions, int producers, int groups, int groupSize) =>
         Ask("open", settingsFile, partitions, producers, groups, groupSize);
 
-    /// <summary>Writes the records that <see cref="Pace"/> can drain to another topic.</summary>
-    public void FillBacklog(string backlog, int partitions, int records) => Ask("fill", backlog, partitions, records);
+    /// <summary>Writes a backlog to another topic.</summary>
+    public void FillBacklog(string backlog, int records) => Ask("fill", backlog, records);
+
+    /// <summary>Creates only a consumer, for a topic that <see cref="FillBacklog"/> has written.</summary>
+    public void OpenBacklog(string settingsFile, int partitions, int producers, int records) =>
+        Ask("open-backlog", settingsFile, partitions, producers, records);
 
     /// <summary>Stops the consumers' fetches, which would otherwise disturb the runs of other servers.</summary>
     public void Pause() => Ask("pause");
 
     public void Resume() => Ask("resume");
 
-    /// <summary>Sends at a fixed rate. If the backlog is drained meanwhile, only the latencies of that time count.</summary>
-    public Traffic Pace(int recordsPerSecond, double seconds, bool drainsBacklog = false) =>
-        Parse(Ask("pace", recordsPerSecond, (int)(recordsPerSecond * seconds), drainsBacklog));
+    /// <summary>Sends at a fixed rate. If a backlog is drained meanwhile, only the latencies of that time count.</summary>
+    public Traffic Pace(int recordsPerSecond, double seconds, OpenMessagingClients? backlog = null)
+    {
+        Task<double>? drain = backlog is null ? null : Task.Run(backlog.Drain);
+        string result = Ask("pace", recordsPerSecond, (int)(recordsPerSecond * seconds));
+        return drain is null ? Parse(result) : Parse(result, counted: (int)(recordsPerSecond * drain.GetAwaiter().GetResult()) + 1);
+    }
 
     /// <summary>Sends as fast as possible, but at most <paramref name="window"/> records ahead of the slowest group.</summary>
     public Traffic Saturate(int window, double seconds) => Parse(Ask("saturate", window, (int)(seconds * 1000)));
 
     public void Dispose() => Ask("close");
 
-    private static Traffic Parse(string result)
+    private static Traffic Parse(string result, int counted = int.MaxValue)
     {
         if (result.Split(';') is not [string records, string nanoseconds, string acknowledgements, string deliveries])
             throw new InvalidDataException("OpenMessaging.java has answered in an unknown format");
         return new Traffic(
-            ParseNumber(records), ParseNumber(nanoseconds) / 1e9, ParseLatencies(acknowledgements), ParseLatencies(deliveries));
+            ParseNumber(records), ParseNumber(nanoseconds) / 1e9, ParseLatencies(acknowledgements, counted),
+            ParseLatencies(deliveries, counted));
     }
 
-    private static LatencyHistogram ParseLatencies(string list)
+    private static LatencyHistogram ParseLatencies(string list, int counted)
     {
         var latencies = new LatencyHistogram();
-        foreach (string microseconds in list.Split(',', StringSplitOptions.RemoveEmptyEntries)) latencies.Add(ParseNumber(microseconds));
+        foreach (string microseconds in list.Split(',', StringSplitOptions.RemoveEmptyEntries).Take(counted))
+            latencies.Add(ParseNumber(microseconds));
         return latencies;
     }
 
     private static long ParseNumber(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+
+    /// <summary>Reads the whole backlog, and returns how many seconds that took.</summary>
+    private double Drain() => ParseNumber(Ask("drain")) / 1e9;
 
     private string Ask(string command, params object[] arguments) => java.Ask(string.Join('\t', [command, topic, .. arguments]));
 }
