@@ -488,7 +488,6 @@ public sealed partial class ReplicaMoveTests : IDiskFaults
 
     /// <summary>Each time when the checkpoints are written, the log grows by more than the last step may copy.</summary>
     [Fact]
-    [Trait("Category", "Slow")]
     public void A_replica_is_moved_although_much_is_written()
     {
         _node.Scheduler.Held = static lane => lane == "housekeeping";
@@ -511,7 +510,6 @@ public sealed partial class ReplicaMoveTests : IDiskFaults
     [InlineData(1UL)]
     [InlineData(2UL)]
     [InlineData(3UL)]
-    [Trait("Category", "Slow")]
     public void A_power_cut_at_any_moment_of_a_move_takes_no_acknowledged_record(ulong seed)
     {
         var random = new Prng(seed);
