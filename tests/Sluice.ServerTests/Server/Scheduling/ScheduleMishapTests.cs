@@ -178,7 +178,7 @@ public sealed class ScheduleMishapTests
         _node.RunFor(100);
     }
 
-    /// <summary>After a restart, the log checks what it reads from the disk. Otherwise, only the scheduler notices the corruption.</summary>
+    /// <summary>After a restart, the log checks what it reads from the disk. Otherwise, only the scheduler notices.</summary>
     private void Corrupt(long position, bool isCold)
     {
         if (isCold) Restart();
