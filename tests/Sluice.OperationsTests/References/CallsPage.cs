@@ -13,27 +13,36 @@ internal static class CallsPage
     {
         var page = new Markdown("What Sluice adds to Kafka's protocol", nameof(OwnCalls));
         page.Add("""
-            Sluice adds no API. Most of its additions are tagged fields with numbers from 10000 on, which Apache Kafka and its clients
-            skip. The others are [special values](#special-values) in Kafka's own fields. The tables say which [ACLs](../secure/acls.md)
-            each use needs, and how [the audit log](../secure/audit-log.md) names it.
+            Sluice adds no API keys to Kafka's protocol. Instead, it extends Kafka's existing requests and responses.
+            Most extensions are tagged fields with tag numbers of 10000 or higher, which Apache Kafka and its clients ignore.
+            The other extensions are [special values](#special-values) in Kafka's own fields.
+            For each extension, the tables list the [ACLs](../secure/acls.md) that the caller needs, and the name under which
+            [the audit log](../secure/audit-log.md) records the call.
             """);
         page.Add("## Calls");
         page.AddTable(Headings, OwnCalls.All.Where(static call => call.Route is not null).Select(Describe));
         page.Add("""
-            * The export also needs TLS and an authorizer, and `allow.everyone.if.no.acl.found` doesn't count for it.
-            * To restore or purge a topic that another user has deleted also needs Alter on the cluster. As in Kafka, Create or Delete on
-              the cluster stands in for the same on a topic.
-            * Without the permission, the two lists leave their entries out. The other calls return an error.
+            * Exporting the metadata requires a TLS connection and a broker with an authorizer. The caller must be a super user or have
+              ClusterAction through an ACL, even if `allow.everyone.if.no.acl.found` is true.
+            * To restore or purge a topic that another user has deleted, the caller needs Alter on the cluster in addition to the
+              permissions in the table.
+            * As in Kafka, a caller who has Create on the cluster doesn't need Create on the topic. The same goes for Delete.
+            * Most calls return an error if the caller lacks a permission. Two calls return less information instead: the list of deleted
+              topics omits the topics that the caller may not describe, and a request for health findings gets a response without findings.
             """);
         page.Add("## Additions to Kafka's calls");
         page.AddTable(Headings, OwnCalls.All.Where(static call => call is { Route: null, SpecialValues: null }).Select(Describe));
         page.Add("## Special values");
         page.AddTable([.. Headings[..^1], "Values"], OwnCalls.All.Where(static call => call.SpecialValues is not null).Select(Describe));
         page.Add("""
-            * The mirror copies batches with their offsets and timestamps. Of the topic's rules, only the size limits apply to such
-              batches, which is why the call also needs AlterConfigs. Apache Kafka rejects it with `INVALID_REQUIRED_ACKS`.
-            * A broker that repairs a corrupt segment reads from any replica, up to the log end offset, and without a quota. Apache Kafka
-              treats the request as a debugging consumer's fetch, and so does Sluice if the caller lacks the permission.
+            * The mirror uses a special Produce request to copy batches with their original offsets and timestamps.
+              Sluice doesn't check these batches against topic settings such as `max.message.bytes` or the limits for timestamps.
+              Because the request bypasses those settings, the caller needs AlterConfigs on the topic as well as Write.
+              Two size limits still apply: a batch may not be larger than the topic's `segment.bytes`, or than a sixteenth of the
+              broker's heap (256 MiB at most). Apache Kafka rejects the request with `INVALID_REQUIRED_ACKS`.
+            * To repair a corrupt segment, a broker sends a special Fetch request to another replica, which doesn't have to be the leader.
+              That replica returns batches up to its log end offset, and applies no quota. If the caller lacks ClusterAction, Sluice treats
+              the request as an ordinary fetch from a debugging consumer (replica id -2). Apache Kafka always treats it that way.
             """);
         return page;
     }

@@ -9,11 +9,13 @@ internal static class ErrorsPage
     {
         var page = new Markdown("Error codes", "ErrorCodeTable and RetriableErrors");
         page.Add("""
-            These are the codes of Kafka's protocol, as you meet them in any client, in logs and in metrics. If a message begins with an id
-            such as SLU1001, [the errors of the client](../errors.md) say what to do.
+            This page lists the error codes of Kafka's protocol, which appear in any Kafka client, in logs and in metrics.
+            Sluice's .NET client also has error ids of its own, such as SLU1001. If an error message begins with such an id, look the id up
+            in [the list of client errors](../errors.md), which says what to do.
 
-            After a *retriable* error, the same request may succeed later, perhaps at another broker. The message is the one that clients
-            show if the broker sends none. Kafka's Java client also counts the codes 84, 106, 122, 123 and 133 as retriable.
+            An error is *retriable* if the same request may succeed later, perhaps on another broker. Kafka's Java client treats five more
+            codes as retriable than the table does: 84, 106, 122, 123 and 133.
+            The "Message" column has each code's default text, which clients show if the broker's response contains no error message.
             """);
         page.AddTable(
             ["Code", "Kafka's name", "`ErrorCode` in .NET", "Retriable", "Message"],

@@ -10,22 +10,34 @@ internal static class FilesPage
     {
         var page = new Markdown("The files in a log directory", nameof(DataFiles));
         page.Add($"""
-            The files have Kafka's formats, and Sluice adds some of its own. In the name of a file, a word in capitals stands for a number.
-            While a file is being written, replaced or deleted, its name ends in one of {List(DataFiles.StageSuffixes)}.
-            **Don't delete files by such an ending:** two of Sluice's lasting files have one too.
-            On Windows, a deleted or replaced file that is still being read also gets `{DataFiles.AsidePrefix}` before its name.
+            A Sluice log directory contains Kafka's files, in Kafka's formats, and some files that only Sluice uses.
+            In the file names on this page, a word in capitals, such as `OFFSET`, is a placeholder for a number.
+
+            While Sluice is writing, replacing or deleting a file, the file's name may have one of these temporary suffixes:
+            {List(DataFiles.StageSuffixes)}.
+            **Don't delete a file just because it has one of these suffixes.** Two files that Sluice needs have such a suffix permanently:
+            `replication-offset-checkpoint.tmp` and `sluice-journal-ID.deleted`.
+            On Windows, Sluice also adds the prefix `{DataFiles.AsidePrefix}` to the name of a deleted or replaced file
+            that is still being read.
             """);
         AddPlace(page, "The directory itself", DataFiles.InDirectory, """
-            Don't start Apache Kafka on a directory that is in use. It writes to `__cluster_metadata-0` before it looks at `.lock`, which
-            ends the running Sluice. [After a power cut](../concepts/durability.md#after-a-power-cut), start Sluice first.
+            Don't start Apache Kafka on a log directory that a running Sluice node is using. The `.lock` file won't protect the node,
+            because Kafka writes to `__cluster_metadata-0` before it checks the lock, and that write makes Sluice exit.
+
+            [After a power cut](../concepts/durability.md#after-a-power-cut), start Sluice on the directory before you run Kafka on it.
+            The newest records may exist only in Sluice's journal file, which Kafka can't read. Sluice replays the journal when it starts.
             """);
         AddPlace(page, "The folder of a replica", DataFiles.InReplica, """
-            Its name is `TOPIC-PARTITION`. It ends in `-future` while the replica is being moved here, in `-delete` after a deletion, and in
-            `-stray` if the node has set it aside.
+            Each replica has a folder named `TOPIC-PARTITION`. The folder's name ends in `-future` while the broker is copying the replica
+            from another log directory, and in `-delete` once the replica has been deleted. The suffix `-stray` marks a folder that the
+            broker no longer uses but keeps, because you may still need its records. For example, a folder becomes stray if the cluster's
+            metadata doesn't list its topic.
             """);
         AddPlace(page, "The metadata log", DataFiles.InMetadataLog, """
-            `__cluster_metadata-0` has topics, settings and all else that the controller knows. It is in `metadata.log.dir` if that is set,
-            and has these files besides those of a replica. See also [damaged metadata](../recover/quorum.md#damaged-metadata).
+            The folder `__cluster_metadata-0` holds the cluster's metadata, such as its topics and settings.
+            If you set `metadata.log.dir`, the folder is in that directory.
+            The folder contains the same kinds of files as a replica's folder, plus the files in the tables below.
+            If the files are corrupt, see [damaged metadata](../recover/quorum.md#damaged-metadata).
             """);
         return page;
     }

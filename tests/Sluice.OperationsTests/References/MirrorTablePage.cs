@@ -9,16 +9,21 @@ internal static class MirrorTablePage
     {
         var page = new Markdown("What the mirror copies", "MirrorTable");
         page.Add("""
-            [The mirror](../operate/mirror.md) and its dry run decide by these tables, in both directions.
-            They cover Apache Kafka 2.1 to 4.4, Redpanda, Amazon MSK, MSK Serverless, Confluent Platform and Confluent Cloud.
-            The first row that matches applies, and a star stands for any text.
+            The tables on this page show which topic settings, topics and ACLs [the mirror](../operate/mirror.md) copies, translates or
+            skips. The same rules apply whether you mirror to Sluice or from Sluice, and a dry run uses them too.
+            The tables cover Apache Kafka 2.1 to 4.4, Redpanda, Amazon MSK, MSK Serverless, Confluent Platform and Confluent Cloud.
+            If a setting, topic or ACL matches several rows, the first of those rows applies. In setting and topic names, `*` is a wildcard.
             """);
         page.Add("## Topic settings");
         page.Add("""
-            A setting is copied if it is set on the topic.
-            The column "Defaults" says whether it is also copied if the topic only inherits it from the brokers.
-            If the target rejects a value, the mirror tries the limits that Kafka 4 and hosted clusters are known to have, and warns.
-            [A rejected setting](mirror.md#settings-acls-and-positions) stops its topic only if the target would lose records.
+            The mirror copies the settings that are set on the source topic itself, except those that the table marks as skipped.
+            The "Defaults" column says whether the mirror also copies a value that the topic only inherits from the source's brokers.
+
+            If the target rejects a value, the mirror warns and tries again with the values under "Limits to try". These are the minimums
+            and maximums that Kafka 4 and hosted services are known to enforce.
+            [A rejected setting](mirror.md#settings-acls-and-positions) usually doesn't keep the mirror from copying the topic.
+            The mirror stops copying the topic only if the target would lose records or overwrite their timestamps without the source's
+            value, or if the target rejects a schedule topic's `sluice.schedule.delay.ms`.
             """);
         page.AddTable(["Setting", "Treatment", "Defaults", "Limits to try", "Notes"], MirrorTable.Settings.Select(static rule => new[]
         {
@@ -27,8 +32,9 @@ internal static class MirrorTablePage
         }));
         page.Add("## Topics");
         page.Add("""
-            To copy a topic that is skipped with a warning, name it in `--topics`.
-            A pattern such as `_confluent-.*` also does that, but a pattern for all names, such as `.*`, doesn't.
+            By default, the mirror doesn't copy the topics that the table marks as "skipped with a warning".
+            To copy one of them, pass `--topics` with the topic's name, or with a pattern such as `_confluent-.*`.
+            A pattern that matches every name, such as `.*`, doesn't include these topics.
             """);
         page.AddTable(["Topic", "Written by", "Treatment", "Notes"], MirrorTable.Topics.Select(static rule => new[]
         {
@@ -36,8 +42,11 @@ internal static class MirrorTablePage
         }));
         page.Add("## ACLs");
         page.Add($"""
-            ACLs are copied with literal and prefixed patterns, for the resource types {ListKinds<AclResourceType>()},
-            and for the operations {ListKinds<AclOperation>()}. The rest depends on the principal.
+            The mirror copies ACLs with literal and prefixed resource patterns.
+            It supports the resource types {ListKinds<AclResourceType>()}.
+            It supports the operations {ListKinds<AclOperation>()}.
+            For some kinds of principal, the mirror copies the ACL but also warns, as the table shows.
+
             MSK Serverless has no ACLs. IAM policies and Confluent's role bindings are not ACLs, so the mirror can't see them.
             """);
         page.AddTable(["ACL", "Treatment", "Notes"], MirrorTable.Acls.Select(static rule => new[]
@@ -46,19 +55,21 @@ internal static class MirrorTablePage
         }));
         page.Add("## Sources");
         page.Add("""
-            The rows for other products were not run against the products themselves. Their facts come from these places:
+            The rules for Redpanda, Amazon MSK and Confluent's products have not been tested against those products.
+            They are based on these sources:
 
             * Redpanda: the documents on
               [topic properties](https://docs.redpanda.com/streaming/current/reference/properties/topic-properties/)
-              and [ACLs](https://docs.redpanda.com/streaming/26.2/manage/security/authorization/acl.md), and the source code of its broker
-              and its console, which has the names of its settings and topics.
-            * Confluent Cloud's limits: public code that enforces or quotes them, and errors that users have reported. They were not
-              compared with [Confluent's own list](https://docs.confluent.io/cloud/current/topics/manage.html). The mirror tries a limit
-              only after the target has rejected the source's value.
+              and [ACLs](https://docs.redpanda.com/streaming/26.2/manage/security/authorization/acl.md). The names of Redpanda's settings
+              and topics come from the source code of its broker and its console.
+            * Confluent Cloud's limits for topic settings: public code that enforces or quotes the limits, and errors that users have
+              reported. The limits have not been compared with
+              [Confluent's own list](https://docs.confluent.io/cloud/current/topics/manage.html). The mirror always tries the source's
+              value first, and falls back to one of these limits only if the target rejects that value.
             * MSK Serverless: [its topic settings](https://docs.aws.amazon.com/msk/latest/developerguide/serverless-config.html).
-            * Confluent Platform's settings, and the topics of MSK, Confluent, Cruise Control and Strimzi: public configurations,
-              source code and listings of real clusters. These names may be incomplete.
-              The mirror copies any topic that the table doesn't name.
+            * The names of Confluent Platform's settings, and of the topics that MSK, Confluent, Cruise Control and Strimzi create: public
+              configurations, source code and listings of real clusters. The tables may lack some of these settings and topics.
+              If a topic is missing from the table, the mirror copies it like any other topic.
             """);
         return page;
     }
