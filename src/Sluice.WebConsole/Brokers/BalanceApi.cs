@@ -28,8 +28,14 @@ internal static class BalanceApi
         routes.Get("balance", BrokersJson.Default.BalancePage, PlanAsync);
         routes.Ask("balance/progress", BrokersJson.Default.ProgressPage, JudgeAsync);
         routes.Change("POST", "balance/moves", MoveAsync);
-        routes.Change("POST", "balance/leaders", static call => call.Admin.ElectLeadersAsync(cancellationToken: call.Cancellation));
+        routes.Change("POST", "balance/leaders", ElectLeadersAsync);
         CopiesApi.Map(routes);
+    }
+
+    private static async Task ElectLeadersAsync(Call call)
+    {
+        await call.Admin.ElectLeadersAsync(cancellationToken: call.Cancellation);
+        call.Watch.OnChanged();
     }
 
     private static async Task<BalancePage> PlanAsync(Call call)

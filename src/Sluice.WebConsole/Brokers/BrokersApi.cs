@@ -28,7 +28,8 @@ internal static class BrokersApi
     private static async Task<BrokerList> ListAsync(Call call)
     {
         ClusterSnapshot snapshot = await call.Watch.GetAsync(call.Cancellation);
-        return new BrokerList([.. snapshot.Cluster.Brokers.Select(broker => ToRow(snapshot, broker))], snapshot.Freshness);
+        BrokerRow[] rows = [.. snapshot.Cluster.Brokers.Select(broker => ToRow(snapshot, broker))];
+        return new BrokerList(rows, call.Watch.DescribeFreshness(snapshot));
     }
 
     private static async Task<BrokerList> DescribeAsync(Call call)

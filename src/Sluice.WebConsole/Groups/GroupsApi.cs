@@ -24,7 +24,8 @@ internal static class GroupsApi
     {
         ClusterSnapshot snapshot = await call.Watch.GetAsync(call.Cancellation);
         Page<GroupRow> page = call.List(snapshot.GroupRows, static row => row.Name, FindColumn);
-        return new WatchedPage<GroupRow>([.. page.Items.Select(call.Watch.Histories.AddTrend)], page.Total, snapshot.Freshness);
+        GroupRow[] rows = [.. page.Items.Select(call.Watch.Histories.AddTrend)];
+        return new WatchedPage<GroupRow>(rows, page.Total, call.Watch.DescribeFreshness(snapshot));
     }
 
     private static Func<GroupRow, double?>? FindColumn(string name) => name switch

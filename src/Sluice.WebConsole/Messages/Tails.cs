@@ -12,10 +12,12 @@ internal sealed class Tails(Turns turns)
     private const double MessagesPerSecond = 200;
     private const double LooksPerSecond = 4;
 
-    /// <summary>A tail that skips so many messages in one look shows only a sample, and one sample a second is enough.</summary>
-    private const int SamplingMessages = 10 * MaxMessages;
+    /// <summary>Nobody can follow this many messages. The tail then shows a screenful as a sample, and leaves time to read it.</summary>
+    private const double FloodMessagesPerSecond = 2000;
 
-    private const double SamplesPerSecond = 1;
+    private const int SmallestFlood = 10 * MaxMessages;
+    private const int MessagesPerSample = 20;
+    private const double SamplesPerSecond = 0.5;
 
     // All tails share these rates.
     private const double SharedBytesPerSecond = 4 << 20;
@@ -25,12 +27,16 @@ internal sealed class Tails(Turns turns)
     private readonly Slots _running = new(MaxTails);
 
     /// <summary>Returns how long a tail rests after a look.</summary>
-    public static TimeSpan FindRest(int messages, long bytes, int partitions, int tails, long skipped = 0)
+    public static TimeSpan FindRest(int messages, long bytes, int partitions, int tails, bool isSample = false)
     {
-        double own = Math.Max(1 / (skipped >= SamplingMessages ? SamplesPerSecond : LooksPerSecond), messages / MessagesPerSecond);
+        double own = Math.Max(1 / (isSample ? SamplesPerSecond : LooksPerSecond), messages / MessagesPerSecond);
         double shared = Math.Max(1 / SharedLooksPerSecond, Math.Max(bytes / SharedBytesPerSecond, partitions / SharedPartitionsPerSecond));
         return TimeSpan.FromSeconds(Math.Max(shared * tails, own));
     }
+
+    /// <summary>Says whether the messages that have arrived during a rest are too many to follow.</summary>
+    public static bool IsFlood(long messages, TimeSpan rest) =>
+        messages >= Math.Max(SmallestFlood, FloodMessagesPerSecond * rest.TotalSeconds);
 
     public async Task RunAsync(Call call, Feed feed)
     {
@@ -53,29 +59,30 @@ internal sealed class Tails(Turns turns)
         var held = new HeldMessages(call.Time);
         string? position = call.Query("after");
         IReadOnlyList<string>? notes = null;
+        TimeSpan rest = TimeSpan.Zero;
         while (true)
         {
-            MessagePage page;
-            int partitions = 0;
+            Look look;
             try
             {
-                (page, partitions) = await turns.RunAsync(
-                    call, topic, async logs => (await LookAsync(logs, filter, position, held, call.Time), logs.Partitions.Count));
+                look = await turns.RunAsync(call, topic, logs => LookAsync(logs, filter, position, rest, held, call.Time));
             }
             catch (Exception failure) when (IsTemporary(failure))
             {
-                page = new MessagePage([], null, 0, 0, 0, 0) { Position = position, Notes = [$"The tail is waiting. {failure.Message}"] };
+                string note = $"The tail is waiting. {failure.Message}";
+                look = new Look(new MessagePage([], null, 0, 0, 0, 0) { Position = position, Notes = [note] }, 0, IsSample: false);
             }
+            MessagePage page = look.Page;
             if (page.Position != position || notes?.SequenceEqual(page.Notes) != true)
                 await feed.SendAsync(page, MessagesJson.Default.MessagePage);
             (position, notes) = (page.Position, page.Notes);
-            TimeSpan rest = FindRest(page.Messages.Count, page.ReadBytes, partitions, _running.Taken, page.Remaining);
+            rest = FindRest(page.Messages.Count, page.ReadBytes, look.Partitions, _running.Taken, look.IsSample);
             await Task.Delay(rest, call.Time, call.Cancellation);
         }
     }
 
-    private static async Task<MessagePage> LookAsync(
-        TopicLogs logs, MessageFilter filter, string? position, HeldMessages held, TimeProvider time)
+    private static async Task<Look> LookAsync(
+        TopicLogs logs, MessageFilter filter, string? position, TimeSpan rest, HeldMessages held, TimeProvider time)
     {
         // A partition that has no leader for a while keeps its position, and one that is new begins at 0.
         Dictionary<int, long> seen = position is null
@@ -92,12 +99,19 @@ internal sealed class Tails(Turns turns)
             if (position is not null) ranges.Add(filter.Narrow(range));
             seen[partition] = range.End;
         }
-        var budget = new ScanBudget(time, TimeSpan.FromSeconds(5), MaxLookBytes, MaxMessages);
+
+        // A search may match only a few messages of a flood, and those must not be left out for the sake of a sample.
+        bool isSample = !filter.IsSearch && IsFlood(ranges.Sum(static range => range.Count), rest);
+        int limit = isSample ? MessagesPerSample : MaxMessages;
+        var budget = new ScanBudget(time, TimeSpan.FromSeconds(5), MaxLookBytes, limit);
         var scan = new MessageScan(logs, new BatchSearch(filter, Excerpt.Preview, budget, logs)) { SkipsUnread = true };
-        MessagePage page = await scan.RunAsync([.. ranges], MaxMessages);
-        return page with { Position = Cursor.Write(logs.Id, seen.Select(static one => new OffsetRange(one.Key, 0, one.Value, 0))) };
+        MessagePage page = await scan.RunAsync([.. ranges], limit);
+        string reached = Cursor.Write(logs.Id, seen.Select(static one => new OffsetRange(one.Key, 0, one.Value, 0)));
+        return new Look(page with { Position = reached }, logs.Partitions.Count, isSample);
     }
 
     private static bool IsTemporary(Exception failure) => failure is ProblemException { Status: 503 or 504 }
         or KafkaTimeoutException or KafkaException { IsRetriable: true, Error.Code: not ErrorCode.UnknownTopicOrPartition };
+
+    private sealed record Look(MessagePage Page, int Partitions, bool IsSample);
 }

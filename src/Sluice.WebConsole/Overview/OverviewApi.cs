@@ -11,13 +11,16 @@ internal static class OverviewApi
         routes.Get("overview/throughput", OverviewJson.Default.Throughput, ReadThroughputAsync);
     }
 
-    private static async Task<OverviewPage> DescribeAsync(Call call) =>
-        new(await call.Watch.GetAsync(call.Cancellation), call.Watch.Histories, call.Commands);
+    private static async Task<OverviewPage> DescribeAsync(Call call)
+    {
+        ClusterSnapshot snapshot = await call.Watch.GetAsync(call.Cancellation);
+        return new OverviewPage(snapshot, call.Watch.DescribeFreshness(snapshot), call.Watch.Histories, call.Commands);
+    }
 
     private static async Task<Throughput> ReadThroughputAsync(Call call)
     {
-        await call.Watch.GetAsync(call.Cancellation);
+        ClusterSnapshot snapshot = await call.Watch.GetAsync(call.Cancellation);
         (long[] times, float?[] recordsIn, float?[] recordsOut) = call.Watch.Histories.ReadThroughput(call.WantsWholeDay());
-        return new Throughput(times, recordsIn, recordsOut);
+        return new Throughput(times, recordsIn, recordsOut, call.Watch.DescribeFreshness(snapshot));
     }
 }

@@ -4,11 +4,11 @@ using Sluice.WebConsole.Watching;
 namespace Sluice.WebConsole.Overview;
 
 /// <summary>The cluster at a glance. The counts leave out internal topics.</summary>
-internal sealed class OverviewPage(ClusterSnapshot snapshot, Histories histories, PrintedCommands commands)
+internal sealed class OverviewPage(ClusterSnapshot snapshot, Freshness freshness, Histories histories, PrintedCommands commands)
 {
     private const int MostRows = 5;
 
-    public Freshness Freshness => snapshot.Freshness;
+    public Freshness Freshness => freshness;
 
     public string ClusterId => snapshot.Cluster.Id;
 

@@ -28,7 +28,7 @@ internal static class TopicsApi
         bool wantsInternal = call.Query("internal") == "true";
         IEnumerable<TopicRow> rows = snapshot.TopicRows.Where(row => wantsInternal || !row.IsInternal);
         Page<TopicRow> page = call.List(rows, static row => row.Name, FindColumn);
-        return new WatchedPage<TopicRow>(page.Items, page.Total, snapshot.Freshness);
+        return new WatchedPage<TopicRow>(page.Items, page.Total, call.Watch.DescribeFreshness(snapshot));
     }
 
     private static Func<TopicRow, double?>? FindColumn(string name) => name switch
@@ -69,12 +69,13 @@ internal static class TopicsApi
         GroupRow[] rows = [.. groups.Select(one => call.Watch.Histories.AddTrend(one.ToRow(reading.Now)))];
         WatchedTopic topic = topics.Topics[name];
         double? rate = snapshot.Topics.GetValueOrDefault(name)?.RecordsPerSecond;
+        Freshness watched = call.Watch.DescribeFreshness(snapshot);
         return new TopicPage(
             TopicRow.Create(topic, snapshot, rate, rows) with { Groups = readers.Length },
             description.Id.ToString(),
             [.. description.Partitions.Zip(topic.Contents, (partition, contents) => Describe(name, partition, contents, snapshot.Rules))],
             rows,
-            reading.Finish() with { LacksController = snapshot.Freshness.LacksController });
+            reading.Finish() with { LacksController = watched.LacksController, NextSnapshotInMs = watched.NextSnapshotInMs });
     }
 
     private static TopicPage.Partition Describe(
@@ -136,6 +137,7 @@ internal static class TopicsApi
         TopicPartitionOffset[] cuts = deletion.ListCuts(name);
         call.Audit($"delete the records of {name} before {string.Join(", ", cuts.Select(static one => $"{one.Partition}:{one.Offset}"))}");
         await deletion.RunAsync(call.Admin, await RefuseInternalAsync(call, name, TopicRoles.DescribeLoss), call.Cancellation);
+        call.Watch.OnChanged();
     }
 
     /// <summary>Apache Kafka would even add partitions to such a topic, which breaks its coordinators.</summary>

@@ -41,6 +41,9 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
 
     public IReadOnlyList<ClusterEvent> Events { get; init; } = [];
 
+    /// <summary>The shortest pause that the cost of reading this snapshot allows. It applies once the cluster has a problem.</summary>
+    public long NecessaryPauseMs { get; init; }
+
     public double? RecordsInPerSecond { get; private init; }
 
     /// <summary>How fast the committed offsets of all groups advance.</summary>

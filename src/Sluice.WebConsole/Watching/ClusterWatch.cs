@@ -60,6 +60,17 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
         return _snapshot;
     }
 
+    /// <summary>Returns the freshness of a snapshot, with the time until a look would start the next refresh.</summary>
+    public Freshness DescribeFreshness(ClusterSnapshot snapshot)
+    {
+        lock (_lock)
+        {
+            if (_isOutdated || !_refresh.IsCompleted || !ReferenceEquals(snapshot, _snapshot)) return snapshot.Freshness;
+            long elapsedMs = (long)time.GetElapsedTime(_refreshed).TotalMilliseconds;
+            return snapshot.Freshness with { NextSnapshotInMs = Math.Max(0, snapshot.Freshness.IntervalMs - elapsedMs) };
+        }
+    }
+
     /// <summary>Makes the next look wait for a snapshot that is read after now.</summary>
     public void OnChanged()
     {
@@ -129,7 +140,7 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
             if (_isDisposed) return;
             _refreshed = time.GetTimestamp();
             _timer?.Dispose();
-            var pause = TimeSpan.FromMilliseconds(RefreshPause.ChooseUnwatchedMs(_snapshot.Freshness.IntervalMs));
+            var pause = TimeSpan.FromMilliseconds(RefreshPause.ChooseUnwatchedMs(_snapshot.NecessaryPauseMs));
             _timer = time.CreateTimer(_ => QueueRefresh(), null, pause, Timeout.InfiniteTimeSpan);
         }
     }

@@ -8,4 +8,7 @@ internal sealed record Freshness(long Time, long IntervalMs, IReadOnlyList<strin
 {
     /// <summary>Whether no controller responds. Then nobody notices that a broker fails, and it stays "up" and "in sync".</summary>
     public bool LacksController { get; init; }
+
+    /// <summary>How long the snapshot stays as it is. A tab that shows only the snapshot's figures need not ask again before.</summary>
+    public long NextSnapshotInMs { get; init; }
 }

@@ -20,6 +20,7 @@ internal static class SnapshotReader
                 var freshness = new Freshness(start, RefreshPause.WithoutMemoryMs, reading.ListNotes());
                 return ClusterSnapshot.CreateEmpty(start) with
                 {
+                    NecessaryPauseMs = RefreshPause.WithoutMemoryMs,
                     Freshness = freshness,
                     Health = new Health("warning", ConsoleMemory.Advice, start, []),
                 };
@@ -29,7 +30,10 @@ internal static class SnapshotReader
                 : Health.Describe(examined, start);
             return before with
             {
-                Freshness = before.Freshness with { Notes = reading.ListNotes(), LacksController = true },
+                Freshness = before.Freshness with
+                {
+                    IntervalMs = before.NecessaryPauseMs, Notes = reading.ListNotes(), LacksController = true,
+                },
                 Health = unknown.Continue(before.Health),
             };
         }
@@ -57,8 +61,12 @@ internal static class SnapshotReader
             ClusterDenial = denial, LacksGroups = groupReader.HasGaps, Replicas = ReplicaCounts.ByBroker(descriptions),
         }.Summarize(before);
         long items = descriptions.Sum(static topic => topic.Partitions.Count) + groups.Count + consumed.Length;
-        long pauseMs = Math.Max(RefreshPause.ChooseMs(reading.Now - start, items), reading.LacksMemory ? RefreshPause.WithoutMemoryMs : 0);
-        return after with { Freshness = after.Freshness with { IntervalMs = pauseMs } };
+        long necessaryMs = RefreshPause.ChooseMs(reading.Now - start, items);
+        if (reading.LacksMemory) necessaryMs = Math.Max(necessaryMs, RefreshPause.WithoutMemoryMs);
+
+        // Rates need two snapshots, so the second one must come soon.
+        long pauseMs = health.Level == "ok" && before.IsRead ? RefreshPause.ChooseRoutineMs(necessaryMs, items) : necessaryMs;
+        return after with { NecessaryPauseMs = necessaryMs, Freshness = after.Freshness with { IntervalMs = pauseMs } };
     }
 
     /// <summary>A broker's settings name another topic only after a restart. So they are not read each time.</summary>

@@ -46,6 +46,23 @@ public sealed class TailTests
         Assert.Equal("2345", (await console.ReadAllAsync("text=2345", page.Cursor)).JoinValues());
     }
 
+    [Theory]
+    [InlineData(999, "", 100)]
+    [InlineData(1000, "", 20)]
+    [InlineData(1000, "77", 19)]
+    [InlineData(1000, "7", 100)]
+    public async Task A_tail_shows_only_a_screenful_of_a_flood_unless_it_searches(int written, string text, int shown)
+    {
+        await using TestConsole console = await StartAsync();
+        string? after = (await console.ReadPageAsync()).Position;
+        await console.WriteAsync(Numbers(written));
+        using TestSocket tail = await console.SubscribeAsync("tail", new { topic = "t", after, text });
+
+        MessagePage page = await tail.ReadPageAsync();
+
+        Assert.Equal((shown, written), (page.Messages.Count, page.Scanned + page.Remaining));
+    }
+
     [Fact]
     public async Task A_resumed_tail_counts_what_was_deleted_during_the_pause()
     {
@@ -70,9 +87,13 @@ public sealed class TailTests
     public void Tails_rest_longer_the_more_they_cost_together(int messages, int bytes, int partitions, int tails, int restMs) =>
         Assert.Equal(TimeSpan.FromMilliseconds(restMs), Tails.FindRest(messages, bytes, partitions, tails));
 
+    [Fact]
+    public void A_tail_takes_a_sample_every_two_seconds() =>
+        Assert.Equal(TimeSpan.FromSeconds(2), Tails.FindRest(messages: 20, bytes: 0, partitions: 1, tails: 1, isSample: true));
+
     [Theory]
-    [InlineData(999, 500)]
-    [InlineData(1000, 1000)]
-    public void A_tail_that_skips_most_messages_takes_one_sample_a_second(long skipped, int restMs) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(restMs), Tails.FindRest(messages: 100, bytes: 0, partitions: 1, tails: 1, skipped));
+    [InlineData(3999, false)]
+    [InlineData(4000, true)]
+    public void The_long_rest_after_a_sample_does_not_make_a_moderate_rate_a_flood(long messages, bool isFlood) =>
+        Assert.Equal(isFlood, Tails.IsFlood(messages, rest: TimeSpan.FromSeconds(2)));
 }

@@ -27,6 +27,25 @@ public sealed class ClusterWatchTests
     }
 
     [Fact]
+    public async Task Tabs_learn_how_long_the_snapshot_stays_the_same()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        var clock = new StillClock();
+        await using var watch = new ClusterWatch(kafka, clock, NullLogger.Instance);
+        ClusterSnapshot first = await watch.GetAsync(Token);
+
+        clock.Now += TimeSpan.FromMilliseconds(300);
+        Assert.Equal(1700, watch.DescribeFreshness(first).NextSnapshotInMs);
+
+        watch.OnChanged();
+        Assert.Equal(0, watch.DescribeFreshness(first).NextSnapshotInMs);
+
+        ClusterSnapshot second = await watch.GetAsync(Token);
+        Assert.Equal((0, 2000), (watch.DescribeFreshness(first).NextSnapshotInMs, watch.DescribeFreshness(second).NextSnapshotInMs));
+    }
+
+    [Fact]
     public async Task Rates_and_lags_follow_the_offsets()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);

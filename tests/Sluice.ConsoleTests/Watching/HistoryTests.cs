@@ -51,4 +51,12 @@ public sealed class HistoryTests
     [InlineData(9000, 60, 2000)]
     public void The_pause_grows_with_the_work_and_not_with_waiting(long durationMs, long items, long pauseMs) =>
         Assert.Equal(pauseMs, RefreshPause.ChooseMs(durationMs, items));
+
+    [Theory]
+    [InlineData(3, 600, 2000)]
+    [InlineData(10, 2100, 24_000)]
+    [InlineData(100, 21_000, 30_000)]
+    [InlineData(400, 210_000, 60_000)]
+    public void Routine_refreshes_of_a_large_cluster_are_rarer(long durationMs, long items, long pauseMs) =>
+        Assert.Equal(pauseMs, RefreshPause.ChooseRoutineMs(RefreshPause.ChooseMs(durationMs, items), items));
 }

@@ -39,6 +39,24 @@ public sealed class OutageTests
         Assert.StartsWith("No controller responds.", (string?)(await quorum).Body["detail"], StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Lists_of_a_large_cluster_are_refreshed_rarely_until_it_stops_responding()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(options => options.Topic("orders", 50, 1));
+        TopicPartitionOffset[] offsets = [.. Enumerable.Range(0, 50).Select(static id => new TopicPartitionOffset("orders", id, 0))];
+        for (int group = 0; group < 50; group++) await console.Kafka.Admin.AlterGroupOffsetsAsync($"{group}", offsets, Token);
+
+        await console.WaitForAsync("groups", static page => (long)page["freshness"]!["nextSnapshotInMs"]! > 10_000);
+        Assert.Equal(30_000, (long)(await console.GetAsync("overview/throughput"))["freshness"]!["intervalMs"]!);
+
+        // An election makes the next look wait for a new snapshot.
+        await console.TryAsync("POST", "balance/leaders");
+        console.Cluster.Faults.On(ApiKey.DescribeCluster).Times(int.MaxValue).DropConnection();
+        await WaitForTextAsync(console, "overview", "The cluster does not respond.");
+        Assert.InRange((long)(await console.GetAsync("overview"))["freshness"]!["intervalMs"]!, 2000, 10_000);
+    }
+
     private static async Task WaitForTextAsync(TestConsole console, string path, params string[] parts) =>
         await console.WaitForAsync(path, page => parts.All(part => page.ToJsonString().Contains(part, StringComparison.Ordinal)));
 }

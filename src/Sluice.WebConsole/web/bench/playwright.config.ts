@@ -1,4 +1,4 @@
 import { defineConfig } from "@playwright/test";
 import tests from "../playwright.config";
 
-export default defineConfig(tests, { testDir: ".", outputDir: "../artifacts/failures" });
+export default defineConfig(tests, { testDir: ".", outputDir: "../artifacts/failures", timeout: 1_800_000 });

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import type { SluiceNode } from "../tests/SluiceNode";
 import { median } from "./pages";
 
-// With 1,000 topics, the snapshot is refreshed about every six seconds. A shorter run would pay for a whole refresh or for none.
-const loads = { "50,000/s": ["--rate", "50000", "--duration", "12s"], "full speed": ["--duration", "2s", "--count", "10000000"] };
+// The slowest polls and refreshes come every 30 seconds. A shorter run would pay for all of them or for none.
+const loads = { "50,000/s": ["--rate", "50000", "--duration", "30s"], "full speed": ["--duration", "2s", "--count", "10000000"] };
 const figures = ["cpuNsPerRecord", "percentOfCore", "recordsPerSecond", "p99Ms"] as const;
 
 type Run = { load: string; watched: boolean } & Record<(typeof figures)[number], number>;
@@ -16,11 +16,14 @@ export async function compareProducing(node: SluiceNode, page: Page, rounds: num
     for (const watched of round % 2 ? [true, false] : [false, true]) {
       const topic = `load-${runs.length}`;
       await node.run("topic", "create", topic, "-p", "3");
-      await page.goto(`${node.url}/api/v1/session`);
-      const seen = watched && (await page.evaluateHandle(watch, topic));
-      for (const [load, flags] of Object.entries(loads)) runs.push({ load, watched, ...(await produce(node, topic, flags)) });
-      if (seen) expect(await seen.evaluate(({ parts, errors }) => ({ tails: parts > 2, errors }))).toEqual({ tails: true, errors: [] });
-      await page.goto("about:blank");
+      for (const [load, flags] of Object.entries(loads)) {
+        // The tabs are opened for each load, so that even the short one meets all their polls.
+        await page.goto(`${node.url}/api/v1/session`);
+        const seen = watched && (await page.evaluateHandle(watch, topic));
+        runs.push({ load, watched, ...(await produce(node, topic, flags)) });
+        if (seen) expect(await seen.evaluate(({ parts, errors }) => ({ tails: parts > 1, errors }))).toEqual({ tails: true, errors: [] });
+        await page.goto("about:blank");
+      }
       await node.run("topic", "delete", topic, "--yes");
     }
   }
@@ -57,13 +60,16 @@ function readCpuNs({ pid }: SluiceNode) {
  */
 function watch(topic: string) {
   const seen = { parts: 0, errors: [] as string[] };
-  const poll = async (path: string) => {
+  const poll = async (path: string, refreshMs?: number) => {
     const response = await fetch(path);
     const text = await response.text();
     if (!response.ok) seen.errors.push(text);
-    setTimeout(poll, 2000, path);
+    // This is the pause of useApi.
+    setTimeout(poll, refreshMs ?? Math.max(2000, JSON.parse(text).freshness?.nextSnapshotInMs ?? 0), path, refreshMs);
   };
   ["overview", "overview/throughput", "groups?sort=-lag", `topics/${topic}`].forEach(path => setTimeout(poll, 500, path));
+  const rare = [`settings?topic=${topic}`, `deleted-topics?name=${topic}&sort=-deleted`, `topics/${topic}/histogram`];
+  rare.forEach(path => setTimeout(poll, 1000, path, 30_000));
   const socket = new WebSocket(`ws://${location.host}/api/v1/live`);
   socket.onopen = () => socket.send(JSON.stringify({ type: "subscribe", id: 1, feed: "tail", args: { topic }, credit: 2 }));
   socket.onclose = () => seen.errors.push("The socket was closed.");

@@ -31,3 +31,29 @@ test("a page says that it is out of date while the console can't be reached", as
   await context.setOffline(false);
   await expect(page.getByRole("alert")).toHaveCount(0);
 });
+
+test("a list is loaded again only when the node has its next snapshot", async ({ page }) => {
+  await page.clock.install();
+  await page.route("**/api/v1/brokers", async route => {
+    const list = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...list, freshness: { ...list.freshness, nextSnapshotInMs: 600_000 } } });
+  });
+  // The page counts its own calls, so that the count is exact as soon as the timers have run.
+  await page.addInitScript(() => {
+    const send = window.fetch;
+    window.fetch = (url, options) => {
+      if (`${url}`.endsWith("api/v1/brokers")) sessionStorage.loads = Number(sessionStorage.loads ?? 0) + 1;
+      return send(url, options);
+    };
+  });
+  const countLoads = () => page.evaluate(() => Number(sessionStorage.loads));
+  await page.goto("/brokers");
+  await expect(page.getByText("Updated at")).toBeVisible();
+  const first = await countLoads();
+
+  await page.clock.fastForward(60_000);
+  expect(await countLoads()).toBe(first);
+
+  await page.clock.fastForward(600_000);
+  expect(await countLoads()).toBe(first + 1);
+});

@@ -17,8 +17,19 @@ const patienceMs = 30_000;
 // Brokers log each denial, so a page that was denied asks ever less often.
 const longestPauseMs = 600_000;
 
-/** Loads a path of the API, and keeps it fresh while the tab is visible. A null path loads nothing; `refreshMs` 0 loads once. */
-export function useApi<T>(path: string | null, query?: Query, refreshMs = 2000): Resource<T> {
+export const shortestRefreshMs = 2000;
+
+/** How long to wait after a response. In a large cluster, the node's snapshot stays the same for much longer than the shortest pause. */
+function findPauseMs(data: unknown) {
+  const freshness = (data as { freshness?: { nextSnapshotInMs?: number } } | null)?.freshness;
+  return Math.max(shortestRefreshMs, freshness?.nextSnapshotInMs ?? 0);
+}
+
+/**
+ * Loads a path of the API, and keeps it fresh while the tab is visible. A null path loads nothing.
+ * Without `refreshMs`, the path is loaded as often as the node has news. `refreshMs` 0 loads once.
+ */
+export function useApi<T>(path: string | null, query?: Query, refreshMs?: number): Resource<T> {
   const url = path === null ? null : href(path, query);
   const [last, setLast] = useState<{ path?: string | null; url?: string; data?: T; error?: ApiError }>({});
   const changeCount = changes.use();
@@ -27,17 +38,18 @@ export function useApi<T>(path: string | null, query?: Query, refreshMs = 2000):
     if (url === null) return;
     const abort = new AbortController();
     let timer = 0;
-    let pauseMs = refreshMs;
-    const schedule = () => {
+    const usualPauseMs = refreshMs ?? shortestRefreshMs;
+    let pauseMs = usualPauseMs;
+    const schedule = (delayMs: number) => {
       if (refreshMs === 0 || abort.signal.aborted) return;
-      timer = window.setTimeout(() => (document.hidden || !preferences.get().refresh ? schedule() : load()), pauseMs);
+      timer = window.setTimeout(() => (document.hidden || !preferences.get().refresh ? schedule(usualPauseMs) : load()), delayMs);
     };
     const onLoaded = (data: T) => {
-      pauseMs = refreshMs;
+      pauseMs = refreshMs ?? findPauseMs(data);
       setLast({ path, url, data });
     };
     const onFailed = (error: ApiError) => {
-      pauseMs = error.status === 403 ? Math.min(2 * pauseMs, longestPauseMs) : refreshMs;
+      pauseMs = error.status === 403 ? Math.min(2 * pauseMs, longestPauseMs) : usualPauseMs;
       const temporary = error.status === 0 || error.status >= 429;
       setLast(old => ({ path, url, error, data: temporary && old.url === url ? old.data : undefined }));
     };
@@ -45,7 +57,7 @@ export function useApi<T>(path: string | null, query?: Query, refreshMs = 2000):
       get<T>(url, undefined, refreshMs === 0 ? abort.signal : AbortSignal.any([abort.signal, AbortSignal.timeout(patienceMs)]))
         .then(data => abort.signal.aborted || onLoaded(data))
         .catch(error => abort.signal.aborted || onFailed(error))
-        .finally(schedule);
+        .finally(() => schedule(pauseMs));
     void load();
     return () => {
       abort.abort();

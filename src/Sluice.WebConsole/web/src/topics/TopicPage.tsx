@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
 import { Acls } from "../access/Acls";
 import { hasLetterName, LettersTab } from "../letters/LettersTab";
-import { cli, format, navigate, topicPath, useApi } from "../lib";
+import { cli, format, navigate, shortestRefreshMs, topicPath, useApi } from "../lib";
 import { MessagesTab } from "../messages/MessagesTab";
 import { ProduceTab } from "../messages/ProduceTab";
 import { useCommand } from "../messages/useCommand";
@@ -32,7 +32,9 @@ const tabs: { id: string; label: string; draw: (details: TopicDetails) => ReactN
 ];
 
 export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
-  const details = useApi<TopicDetails>(`topics/${encodeURIComponent(topic)}`);
+  // People watch offsets and lags move in these two tabs. Elsewhere, the figures at the top keep pace with the list of topics.
+  const showsOffsets = tab === "partitions" || tab === "groups";
+  const details = useApi<TopicDetails>(`topics/${encodeURIComponent(topic)}`, undefined, showsOffsets ? shortestRefreshMs : undefined);
   const [deleting, setDeleting] = useState<"records" | "topic">();
   const current = tabs.find(({ id }) => id === tab) ?? tabs[0];
   const applies: Record<string, boolean> = { "dead-letters": hasLetterName(topic), scheduled: useIsScheduleTopic(topic) };
