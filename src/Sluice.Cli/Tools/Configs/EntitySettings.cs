@@ -69,7 +69,7 @@ internal sealed class EntitySettings(IAdminClient admin, EntityType type)
     {
         ConfigTargetType.Topic => (await admin.DescribeAllTopicsAsync()).Select(static topic => topic.Name).InHashOrder(JavaOrder.HashOf),
         ConfigTargetType.Group => (await admin.ListGroupsAsync()).Select(static group => group.Id).InHashOrder(JavaOrder.HashOf)
-            .Concat(await ListConfiguredGroupsAsync()).InSetOrder(),
+            .Union(await ListConfiguredGroupsAsync()),
         ConfigTargetType.ClientMetrics => await ListConfiguredAsync(),
         _ => (await admin.DescribeClusterAsync()).Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id)
             .InHashOrder(static id => id).Select(static id => id.ToString(CultureInfo.InvariantCulture)).Append(""),

@@ -112,7 +112,7 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
                 output.Warn($"{place} replaces the offset {earlier} that an earlier line has for {target.Partition}.");
             offsets[target.Partition] = target.Offset;
         }
-        if (offsets.Count == 0) GroupActions.WriteError(output, $"No reset plan for group {group} found");
+        if (offsets.Count == 0) GroupActions.WriteError(output, $"No reset plan for group {group} found.");
         return offsets;
     }
 
