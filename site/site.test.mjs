@@ -38,6 +38,19 @@ for (const [rule, query, heading] of [
   ["the last word may be incomplete", "rack awaren", "Rack awareness"],
   ["an unknown name is split into its words", "RACK_AWARENESS_X", "Rack awareness"],
   ["a word that no page has is ignored", "xyzzy rack awareness", "Rack awareness"],
+  ["a last word that the manual has is complete", "advertised.listeners behind nat", "Advertised listeners"],
+  ["a setting's name matches its words", "advertised.listeners", "Advertised listeners"],
+  ["an error's name matches its exception", "INCONSISTENT_CLUSTER_ID on startup", "A node won't start"],
+  ["an apostrophe may be left out", "broker cant start", "A node won't start"],
+  ["British spelling is understood", "custom serialiser", "Write a custom serializer"],
+  ["a vague word counts little", "testcontainers alternative", "Find your tool"],
+  ["all words count more than a heading with some", "encryption at rest", "What is not protected"],
+  ["neighbouring words may be in either order", "isr shrinking", "Too few replicas are in sync"],
+  ["a runbook answers a word for trouble", "replace dead controller", "Replace a controller by hand"],
+  ["the list of runbooks comes after an answer", "delay a message 10 minutes", "Deliver a record later"],
+  ["a lesson comes after a guide", "exactly once consume transform produce", "Process exactly once"],
+  ["a comparison comes after a guide", "where is streams state stored", "Where state is kept"],
+  ["the changelog answers a question about releases", "release notes", "Releases"],
 ]) {
   test(`in a search, ${rule}`, () => assert.equal(rank(pages, query)[0]?.section.heading.slice(0, heading.length), heading));
 }

@@ -6,16 +6,23 @@ const partWeights = { Reference: 0.7, API: 0.3, Contributors: 0.25 };
 const worth = { heading: 0.5, title: 0.4, wholeHeading: 0.6, neighbours: 0.2, startOfPage: 1 };
 const synonymFactor = 0.7;
 const otherEndingFactor = 0.85;
-const trouble = /n't|_|error|exception|fail|corrupt|crash|expire|recover|restor|\b(no|not|too|full|slow|lost|down|stuck)\b/i;
+const vagueFactor = 0.3;
+const troubleSigns = [
+  /n't|_|error|exception|fail|corrupt|crash|expire|recover|restor|refus|denied|offline|timed out|spik|unable|unreach/i,
+  /\b(no|not|cannot|cant|wont|doesnt|never|too|full|slow|lost|down|stuck|dead(?!.letter)|died|broken|hangs?|keeps|oom\w*)\b/i,
+];
+const moving = /\b(mov|migrat|switch|replac|compar|from\b|back\b|vs\b)/i;
 const usualSectionLength = 800;
 
 export const phraseOf = patterns => new RegExp(patterns.map(pattern => pattern.source).join(".{1,5}"), "i");
+/** "topic creation" asks the same as "create a topic". */
+const neighboursOf = (one, other) => new RegExp(`${phraseOf([one, other]).source}|${phraseOf([other, one]).source}`, "i");
 
 /** The pages that have the query's words in one section or their title, each with its best section. The best page comes first. */
 export function rank(pages, query) {
   const terms = knownTerms(pages, query);
   if (terms.length === 0) return [];
-  const pairs = terms.slice(1).map((term, position) => phraseOf([terms[position].pattern, term.pattern]));
+  const pairs = terms.slice(1).map((term, position) => neighboursOf(terms[position].pattern, term.pattern));
   const hits = pages.flatMap(page => {
     const scores = page.sections.map(section => scoreOf(page, section, terms, pairs));
     const best = Math.max(...scores);
@@ -28,7 +35,9 @@ export function rank(pages, query) {
 
 /** A word that no page has says nothing about which page is the best. But if the word is a compound name, its parts may be known. */
 function knownTerms(pages, query) {
-  const terms = termsOf(query).map(term => measure(term, pages));
+  const terms = termsOf(query, false).map(term => measure(term, pages));
+  // The results change with each key, so the last word may be incomplete. But "NAT" is a word, and must not find "native".
+  if (terms.at(-1)?.strengths.size === 0) terms.splice(-1, 1, measure(termsOf(query, true).at(-1), pages));
   const unknown = terms.filter(term => term.strengths.size === 0).map(term => term.word);
   const inParts = query.replace(/[a-z\d]+([._]+[a-z\d]+)*/gi, word => (unknown.includes(word.toLowerCase()) ? partsOf(word) : word));
   return inParts === query ? terms.filter(term => term.strengths.size > 0) : knownTerms(pages, inParts);
@@ -46,8 +55,8 @@ function measure(term, pages) {
       if (strength > 0) strengths.set(section, strength);
     }
   }
-  // The 20 keeps a word that the manual hardly uses from outweighing the rest of the query.
-  return { ...term, strengths, weight: Math.log(2 + 2000 / (strengths.size + 20)) };
+  // The 30 keeps a word that the manual hardly uses from outweighing the rest of the query.
+  return { ...term, strengths, weight: Math.log(2 + 2000 / (strengths.size + 30)) * (term.isVague ? vagueFactor : 1) };
 }
 
 function presenceOf(term, text) {
@@ -66,12 +75,12 @@ function scoreOf(page, section, terms, pairs) {
   const coverage = averageOf(terms, term => (term.strengths.has(section) ? 1 : 0));
   if (coverage < 1 / 3) return 0;
   const strength = averageOf(terms, term => term.strengths.get(section) ?? 0);
-  const named = averageOf(terms, term => Math.sign(presenceOf(term, `${page.title} ${section.heading}`)));
+  const named = averageOf(terms, term => presenceOf(term, `${page.title} ${section.heading}`));
   const neighbours = pairs.length && pairs.filter(pair => pair.test(`${section.heading} ${section.text}`)).length / pairs.length;
   // Who types one word of a title wants the page from its start.
   const namesPage = terms.length === 1 && section === page.sections[0] && named > 0;
   const bonus = worth.wholeHeading * named * shareAsked(section.heading, terms) + worth.neighbours * neighbours;
-  return Math.sqrt(coverage) * (strength + bonus + (namesPage ? worth.startOfPage : 0));
+  return coverage * (strength + bonus + (namesPage ? worth.startOfPage : 0));
 }
 
 /** How much of a heading the query has. "Add a node" answers "add a broker", but "A node won't start" doesn't answer "start a node". */
@@ -91,10 +100,15 @@ function weightOf(page, query) {
   if (page.part === "API" && looksLikeCode) return 1;
   // A translation has the commands and settings of its original, which comes first.
   if (/[/.]ko[/.]/.test(page.href)) return 0.5;
-  // The changelog mentions every subject, but explains none.
-  if (page.href === "CHANGELOG.html") return 0.5;
+  // The changelog mentions every subject, but explains none. It answers only questions about releases.
+  if (page.href === "CHANGELOG.html") return /release|changelog|breaking|what.s new/i.test(query) ? 1 : 0.5;
+  // The list of runbooks only links to the answers.
+  if (page.href === "docs/recover/README.html") return 0.5;
   // A runbook has the words of everyday tasks too, so it comes first only if the query sounds like trouble.
-  if (page.part === "Recover" && !trouble.test(query)) return 0.8;
+  if (page.part === "Recover" && !troubleSigns.some(sign => sign.test(query))) return 0.8;
+  // Lessons and comparisons with other products touch on many subjects that have a page of their own.
+  if (/tutorial\/|course\/|samples\//.test(page.href)) return 0.85;
+  if (/(move|migrate)-from/.test(page.href) && !moving.test(query)) return 0.8;
   return partWeights[page.part] ?? 1;
 }
 

@@ -3,7 +3,17 @@
 const fillers = new Set(
   `a about after all an and any are as at be before between by can could do does for from get have how i if in into is it its
    me much my need of on or should some that the their there this to use using vs we what when where which why will with
-   you your`.split(/\s+/),
+   you your am been being did had has was were would our them they these those than then so but also just really very still
+   actually possible please way best anyone someone something`.split(/\s+/),
+);
+
+/** These words say what kind of answer is wanted, and not its subject. The manual hardly uses some, so they would seem important. */
+const vagueWords = new Set(
+  `alternative approach available avoid basic checklist compare correctly equivalent example exist explain fix go good guide handle
+   happen help high issue make mean overview practice problem proper recommend safe sample simple specific support tip
+   troubleshoot tutorial understand usage without work`
+    .split(/\s+/)
+    .map(stemOf),
 );
 
 /** The words of a group mean about the same. One side is usually what people type, and the other what the manual says. */
@@ -12,14 +22,14 @@ const synonyms = [
   "broker, node, server",
   "config, configuration, configure, setting, property",
   "set up, setup, configure",
-  "delete, remove, revoke",
+  "delete, remove, revoke, erase",
   "purge, wipe, truncate, trim",
   "alert, alarm",
   "machine, computer, host",
   "how many, number, count",
   "large, big, largest",
   "idempotent, idempotence, idempotency",
-  "fail, failure, lost, broken",
+  "fail, failure, lost, broken, dead, die, died",
   "lose, lost, loss",
   "balance, rebalance",
   "runtime, dynamic",
@@ -32,7 +42,7 @@ const synonyms = [
   "docker, container",
   "kubernetes, k8s",
   "cpu, core",
-  "throttle, quota",
+  "throttle, quota, noisy",
   "add, create",
   "change, alter, modify, update",
   "show, list, describe, view, check, see",
@@ -42,15 +52,15 @@ const synonyms = [
   "start, run, launch",
   "stop, shut down, shutdown",
   "enable, turn on",
-  "disable, turn off",
+  "disable, turn off, off",
   "migrate, move, switch",
   "reassign, move",
   "go back, going back, downgrade, roll back, rollback, revert",
-  "keep, preserve, retain",
+  "keep, kept, preserve, retain, retention",
   "export, dump",
   "give, grant, allow",
   "access, permission, acl, authorization",
-  "login, log in, authenticate",
+  "login, log in, sign in, auth, authenticate",
   "admin, administrator, super user",
   "tls, ssl",
   "mtls, mutual tls",
@@ -58,15 +68,74 @@ const synonyms = [
   "earliest, beginning",
   "maximum, max, limit",
   "crash, down, unclean shutdown",
-  "not, no, nothing, can't, cannot, won't, doesn't, don't",
+  "not, no, nothing, never, unable, can't, cannot, won't, doesn't, don't, isn't, aren't",
   "laptop, locally, development",
-  "quickstart, getting started, get started, install",
+  "quickstart, quick start, getting started, get started, install, download",
   "c#, csharp, dotnet, .net",
   "command line, cli, terminal",
   "console, ui, gui",
   "sso, single sign",
   "graceful, clean, controlled",
   "not supported, unsupported, missing",
+  "multiple, several",
+  "auto, automatic",
+  "no downtime, zero downtime, without downtime, rolling",
+  "increase, raise, grow, enlarge, expand, resize",
+  "decrease, reduce, lower, shrink",
+  "scale out, scale up, add a node",
+  "scale down, scale in, decommission, retire",
+  "slow, latency spike, high latency",
+  "speed up, faster, tune, optimize",
+  "stuck, hang, hung, stall, freeze, frozen",
+  "timeout, time out, timed out",
+  "duplicate, twice, dedupe, deduplicate, deduplication, idempotence",
+  "uneven, skew, imbalance, unbalanced, balance",
+  "rewind, seek, reset",
+  "replay, reprocess, redrive",
+  "restore, undelete, recover",
+  "backup, back up",
+  "failover, fail over",
+  "delay, schedule, defer, postpone, later",
+  "callback, hook",
+  "regex, wildcard, pattern",
+  "outside, external, expose",
+  "startup, start, boot",
+  "requirement, require, sizing",
+  "cost, price, pricing, bill",
+  "memory, ram, heap",
+  "oom, oomkilled, outofmemory, out of memory",
+  "bandwidth, byte rate",
+  "cert, certificate",
+  "credential, password",
+  "env, environment",
+  "db, database",
+  "postgres, postgresql",
+  "datacenter, data center, dc, region",
+  "az, availability zone, zone",
+  "dr, disaster recovery, standby",
+  "mac, macos, osx, macbook, apple",
+  "arm, arm64, aarch64, graviton",
+  "os, operating system, platform",
+  "aws, amazon",
+  "oidc, openid",
+  "rbac, role, acl",
+  "otel, opentelemetry",
+  "di, dependency injection",
+  "ef, efcore, entity framework",
+  "isr, in sync",
+  "urp, under replicated",
+  "rf, replication factor",
+  "eos, exactly once",
+  "dlq, dlt, dead letter",
+  "mm2, mirrormaker, mirror maker, cluster linking, mirror",
+  "remote storage, tiered storage, offload",
+  "queue, share group",
+  "serde, serializer",
+  "producer, produce",
+  "consumer, consume",
+  "subscription, subscribe",
+  "on windows, windows server, win32, wine",
+  "ready, mature, stable",
 ].map(group => group.split(", "));
 
 const wordPattern = /(?<![\p{L}\p{N}])(?:-\d+|c#|\.net\b)|[\p{L}\p{N}]+(?:(?:[.']|_+)[\p{L}\p{N}]+)*/gu;
@@ -77,42 +146,57 @@ export const wordsOf = text => text.toLowerCase().replaceAll("’", "'").match(w
 export const partsOf = name => name.replace(/(?<=[a-z])(?=[A-Z])|(?<=[a-z])[._]+(?=[a-z])|_/g, " ");
 export const isTelling = word => !fillers.has(word);
 
-/** A term for each telling word. Its patterns find the word as typed, with any common ending, and with its synonyms too. */
-export function termsOf(query) {
+/**
+ * A term for each telling word. Its patterns find the word as typed, with any common ending, and with its synonyms too.
+ * If the query may be incomplete, its last word finds every word that begins with it.
+ */
+export function termsOf(query, mayBeIncomplete) {
   // The manual names Kafka's scripts without their extensions, and Java's exceptions without their packages.
-  const words = joinPhrases(wordsOf(query.replace(/\.(sh|bat)\b|\b([a-z]+\.)+(?=\w+Exception)/g, "")));
+  const words = joinPhrases(wordsOf(query.replace(/\.(sh|bat)\b|\b([a-z]+\.)+(?=\w+Exception)/g, "")).map(respell));
   const telling = words.some(isTelling) ? words.filter(isTelling) : words;
   return telling.map((word, position) => {
-    const related = synonyms.filter(group => group.some(entry => stemOf(entry) === stemOf(word))).flat();
-    // The results change with each key, so the last word may be incomplete.
-    const own = sourceOf(word, position === telling.length - 1 && related.length === 0);
+    const related = synonyms.filter(group => group.some(entry => stemsOf(entry) === stemsOf(word))).flat();
+    const own = sourceOf(word, mayBeIncomplete && position === telling.length - 1);
     const pattern = patternOf([own, ...related.map(entry => sourceOf(entry, false))]);
-    return { word, literal: patternOf([`${word.replaceAll(".", "\\.")}s?(?![a-z])`]), inflected: patternOf([own]), pattern };
+    const literal = patternOf([`${word.replaceAll(".", "\\.")}s?(?![a-z])`]);
+    return { word, literal, inflected: patternOf([own]), pattern, isVague: vagueWords.has(stemOf(word)) };
   });
+}
+
+/** The manual has apostrophes and American spelling. */
+function respell(word) {
+  return word.replace(/^(ca|wo|do|does|is|are)nt$/, "$1n't").replace(/(?<=[a-z]{2}(al|or|im|on))is(?=e|ing|ation)/, "iz");
 }
 
 /** Two words that have a synonym together, such as "turn on", are one term. */
 function joinPhrases(words) {
   const joined = [];
   for (const word of words) {
-    if (phrases.includes(`${joined.at(-1)} ${word}`)) joined.push(`${joined.pop()} ${word}`);
+    const pair = `${joined.at(-1)} ${word}`;
+    if (phrases.some(phrase => pair === phrase || pair === `${phrase}s`)) joined.push(`${joined.pop()} ${word}`);
     else joined.push(word);
   }
   return joined;
 }
 
+function stemsOf(phrase) {
+  return phrase.split(" ").map(stemOf).join(" ");
+}
+
 function stemOf(word) {
   const singular = word.replace(/'s$/, "").replace(/(?<=^[a-z]{2,}[^su])s$/, "");
+  if (singular.endsWith("ization")) return singular.slice(0, -"ation".length);
   return singular.replace(/(?<=^[a-z]{4,})(ie|ion|ly|y)$|(?<=^[a-z]{3,})(ing|ed|e)$/, "").replace(/(?<=^[a-z]{2,})([gmnpt])\1$/, "$1");
 }
 
 /** "add" must not find "address", so a short English word needs a known ending. Korean attaches particles to any word. */
 function sourceOf(word, isPrefix) {
   const stem = stemOf(word);
-  const isOpen = isPrefix || /^[a-z]{7,}$|[^ -~]/.test(stem);
+  // An error's name, which has underscores, may go on with "Exception".
+  const isOpen = isPrefix || /^[a-z]{7,}$|_|[^ -~]/.test(stem);
   const ending = isOpen ? "[a-z]*" : "(?:[gmnpt]?(?:ing|ed)s?|e?s|e|l?y|ie[sd]|ions?)?(?![a-z0-9])";
-  // Clients spell the same name as SASL_SSL, SaslSsl or in separate words.
-  const spellings = stem.replaceAll(".", "\\.").replaceAll(" ", "[ -]").replaceAll("_", "[_ ]?");
+  // Clients spell the same name as SASL_SSL, sasl.ssl, SaslSsl or in separate words.
+  const spellings = stem.replace(/(?<=[a-z])[._ ]|(\.)/g, (_, dot) => (dot ? "\\." : "[._ -]?"));
   // The lookbehind tells "node 1" from "node -1".
   return (/^\d/.test(stem) ? "(?<! -)" : "") + spellings + ending;
 }
