@@ -36,7 +36,7 @@ internal abstract record Cell(string Name)
     /// <summary>The name and the unit of an additional result, or empty.</summary>
     public string AlsoUnit { get; init; } = "";
 
-    /// <summary>True if this kind of server can do the work. The floor knows only produce and fetch.</summary>
+    /// <summary>True if this kind of server can do the work. The floor can do only a few kinds.</summary>
     public virtual bool Includes(ServerKind kind) => kind != ServerKind.Floor;
 
     /// <summary>The highest number of runs, for work that takes long and varies little.</summary>

@@ -11,6 +11,8 @@ internal sealed record LoginCell(string Name, int Connections, int AtATime) : Ce
 {
     public override string Mode => Name;
 
+    public override bool Includes(ServerKind kind) => true;
+
     public override string[] Settings(ServerKind kind) =>
     [
         .. SecureListener.Settings(hasLogins: true, ScramVisitor.Mechanism),
@@ -27,7 +29,7 @@ internal sealed record LoginCell(string Name, int Connections, int AtATime) : Ce
 
         public void Warm(double seconds)
         {
-            CreateUserAsync().GetAwaiter().GetResult();
+            if (!server.Endpoint.IsFloor) CreateUserAsync().GetAwaiter().GetResult();
 
             // The broker learns of the user a moment after the controller has stored it.
             if (!Until.Holds(_visitor.TryVisit, TimeSpan.FromSeconds(30))) throw new IOException("the login is refused");

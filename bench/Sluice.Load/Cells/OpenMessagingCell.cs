@@ -25,7 +25,7 @@ internal sealed record OpenMessagingCell : Cell
         new("omb-clients-50") { Title = "3 nodes, Java: 50 producers, 50 consumers", Producers = 50, GroupSize = 50 },
         new("omb-backlog")
         {
-            Title = "3 nodes, Java: beside a backlog from the disk", BacklogRecords = 200_000, AlsoUnit = "× the p99 without the backlog",
+            Title = "3 nodes, Java: beside a backlog", BacklogRecords = 200_000, AlsoUnit = "× the p99 without the backlog",
         },
         new OpenMessagingCell("omb-peak").AtPeak(),
         new("omb-tls") { Title = "3 nodes, Java: TLS", HasTls = true, ComparedWith = "omb-plain", WarmTimes = 5 },

@@ -17,14 +17,22 @@ internal sealed class ScramVisitor(Endpoint endpoint)
 {
     public const string Mechanism = "SCRAM-SHA-512";
 
+    private const int RequestsAfterVersions = 4;
+
     /// <summary>Salting takes longer than a whole visit, so it is only repeated if the server names another salt.</summary>
     private volatile SaltedPassword? _salted;
 
-    /// <summary>Returns false if the login is refused.</summary>
+    /// <summary>Returns false if the login is refused. The floor has no users, so it only answers the same number of requests.</summary>
     public bool TryVisit()
     {
         using var connection = new AdminConnection(endpoint);
         connection.AskApiVersions();
+        if (endpoint.IsFloor)
+        {
+            for (int i = 0; i < RequestsAfterVersions; i++) connection.AskApiVersions();
+            return true;
+        }
+
         connection.Ask<SaslHandshakeResponse>(
             ApiKey.SaslHandshake, 1, new SaslHandshakeRequest { Mechanism = Mechanism }, static response => response.ErrorCode);
         string first = $"n={SecureListener.User},r={Guid.NewGuid():N}";
