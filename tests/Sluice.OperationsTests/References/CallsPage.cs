@@ -26,7 +26,8 @@ internal static class CallsPage
               ClusterAction through an ACL, even if `allow.everyone.if.no.acl.found` is true.
             * To restore or purge a topic that another user has deleted, the caller needs Alter on the cluster in addition to the
               permissions in the table.
-            * As in Kafka, a caller who has Create on the cluster doesn't need Create on the topic. The same goes for Delete.
+            * As in Kafka, a caller who has Create on the cluster doesn't need Create on the topic.
+              Likewise, a caller who has Delete on the cluster doesn't need Delete on the topic.
             * Most calls return an error if the caller lacks a permission. Two calls return less information instead: the list of deleted
               topics omits the topics that the caller may not describe, and a request for health findings gets a response without findings.
             """);
@@ -39,7 +40,8 @@ internal static class CallsPage
               Sluice doesn't check these batches against topic settings such as `max.message.bytes` or the limits for timestamps.
               Because the request bypasses those settings, the caller needs AlterConfigs on the topic as well as Write.
               Two size limits still apply: a batch may not be larger than the topic's `segment.bytes`, or than a sixteenth of the
-              broker's heap (256 MiB at most). Apache Kafka rejects the request with `INVALID_REQUIRED_ACKS`.
+              broker's heap (256 MiB at most).
+              Apache Kafka doesn't support this special Produce request, and always rejects it with `INVALID_REQUIRED_ACKS`.
             * To repair a corrupt segment, a broker sends a special Fetch request to another replica, which doesn't have to be the leader.
               That replica returns batches up to its log end offset, and applies no quota. If the caller lacks ClusterAction, Sluice treats
               the request as an ordinary fetch from a debugging consumer (replica id -2). Apache Kafka always treats it that way.
