@@ -13,8 +13,8 @@ internal static class ErrorsPage
             Sluice's .NET client also has error ids of its own, such as SLU1001. If an error message begins with such an id, look the id up
             in [the list of client errors](../errors.md), which says what to do.
 
-            An error is *retriable* if the same request may succeed later, perhaps on another broker. Kafka's Java client treats five more
-            codes as retriable than the table does: 84, 106, 122, 123 and 133.
+            An error is *retriable* if the same request may succeed later, perhaps on another broker.
+            The table marks codes 84, 106, 122, 123 and 133 as not retriable, but Kafka's Java client treats them as retriable.
             The "Message" column has each code's default text, which clients show if the broker's response contains no error message.
             """);
         page.AddTable(
