@@ -22,8 +22,9 @@ internal static class MirrorTablePage
             If the target rejects a value, the mirror warns and tries again with the values under "Limits to try". These are the minimums
             and maximums that Kafka 4 and hosted services are known to enforce.
             [A rejected setting](mirror.md#settings-acls-and-positions) usually doesn't keep the mirror from copying the topic.
-            The mirror stops copying the topic only if the target would lose records or overwrite their timestamps without the source's
-            value, or if the target rejects a schedule topic's `sluice.schedule.delay.ms`.
+            There are two exceptions. The mirror stops copying the topic if the target is left with a value that would make it delete
+            records that the source keeps, or overwrite their timestamps. The mirror also stops copying a schedule topic if the target
+            rejects its `sluice.schedule.delay.ms`.
             """);
         page.AddTable(["Setting", "Treatment", "Defaults", "Limits to try", "Notes"], MirrorTable.Settings.Select(static rule => new[]
         {
@@ -34,7 +35,7 @@ internal static class MirrorTablePage
         page.Add("""
             By default, the mirror doesn't copy the topics that the table marks as "skipped with a warning".
             To copy one of them, pass `--topics` with the topic's name, or with a pattern such as `_confluent-.*`.
-            A pattern that matches every name, such as `.*`, doesn't include these topics.
+            A catch-all pattern such as `.*` is not enough: the mirror still skips these topics.
             """);
         page.AddTable(["Topic", "Written by", "Treatment", "Notes"], MirrorTable.Topics.Select(static rule => new[]
         {
