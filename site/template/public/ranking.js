@@ -2,8 +2,22 @@
 import { isTelling, partsOf, termsOf, wordsOf } from "./words.js";
 
 const partWeights = { Reference: 0.7, API: 0.3, Contributors: 0.25 };
-/** What a match adds to a section's score. In comparison, all mentions of a term in the section's text add less than 1. */
-const worth = { heading: 0.5, title: 0.4, wholeHeading: 0.6, neighbours: 0.2, startOfPage: 1 };
+/** What each sign of an answer adds to a section's score. The numbers were fitted to 445 model-written and model-labelled questions. */
+const worth = {
+  mentions: 7.1,
+  askedHeading: 4.4,
+  opening: 3.4,
+  neighbours: 1.8,
+  askedTitle: 2.9,
+  pageHeadings: 2.9,
+  pageSpread: 2.5,
+  pageCoverage: 2,
+  pageOpening: 1.5,
+  kindOfPage: 6.4,
+  startOfPage: 10,
+};
+const openingLength = 200;
+const pageOpeningLength = 300;
 const synonymFactor = 0.7;
 const otherEndingFactor = 0.85;
 const vagueFactor = 0.3;
@@ -24,11 +38,12 @@ export function rank(pages, query) {
   if (terms.length === 0) return [];
   const pairs = terms.slice(1).map((term, position) => neighboursOf(terms[position].pattern, term.pattern));
   const hits = pages.flatMap(page => {
-    const scores = page.sections.map(section => scoreOf(page, section, terms, pairs));
+    const candidates = page.sections.filter(section => averageOf(terms, term => Number(term.sections.has(section))) >= 1 / 3);
+    if (candidates.length === 0) return [];
+    const scores = candidates.map(section => scoreSection(page, section, terms, pairs));
     const best = Math.max(...scores);
-    if (best === 0) return [];
-    const score = best * (1 + spreadIn(page, terms) / 2) * weightOf(page, query);
-    return { page, section: page.sections[scores.indexOf(best)], score, patterns: terms.map(term => term.pattern) };
+    const score = best + scorePage(page, terms) + worth.kindOfPage * Math.log(weightOf(page, query));
+    return { page, section: candidates[scores.indexOf(best)], score, patterns: terms.map(term => term.pattern) };
   });
   return hits.sort((a, b) => b.score - a.score);
 }
@@ -37,26 +52,20 @@ export function rank(pages, query) {
 function knownTerms(pages, query) {
   const terms = termsOf(query, false).map(term => measure(term, pages));
   // The results change with each key, so the last word may be incomplete. But "NAT" is a word, and must not find "native".
-  if (terms.at(-1)?.strengths.size === 0) terms.splice(-1, 1, measure(termsOf(query, true).at(-1), pages));
-  const unknown = terms.filter(term => term.strengths.size === 0).map(term => term.word);
+  if (terms.at(-1)?.sections.size === 0) terms.splice(-1, 1, measure(termsOf(query, true).at(-1), pages));
+  const unknown = terms.filter(term => term.sections.size === 0).map(term => term.word);
   const inParts = query.replace(/[a-z\d]+([._]+[a-z\d]+)*/gi, word => (unknown.includes(word.toLowerCase()) ? partsOf(word) : word));
-  return inParts === query ? terms.filter(term => term.strengths.size > 0) : knownTerms(pages, inParts);
+  return inParts === query ? terms.filter(term => term.sections.size > 0) : knownTerms(pages, inParts);
 }
 
-/** Finds how strongly each section is about a term. The fewer sections have the term, the more the term weighs. */
+/** Finds the sections that have a term, themselves or in their page's title. The fewer they are, the more the term weighs. */
 function measure(term, pages) {
-  const strengths = new Map();
-  for (const page of pages) {
-    const inTitle = worth.title * presenceOf(term, `${page.part} ${page.title}`);
-    for (const section of page.sections) {
-      // The first heading is the title, which must not count fully twice.
-      const inHeadings = worth.heading * presenceOf(term, section.heading) + (section === page.sections[0] ? inTitle / 2 : inTitle);
-      const strength = inHeadings + densityOf(term, section.text);
-      if (strength > 0) strengths.set(section, strength);
-    }
-  }
+  const has = text => text.search(term.pattern) >= 0;
+  const sectionsOf = ({ part, title, sections }) =>
+    has(`${part} ${title}`) ? sections : sections.filter(section => has(section.heading) || has(section.text));
+  const sections = new Set(pages.flatMap(sectionsOf));
   // The 30 keeps a word that the manual hardly uses from outweighing the rest of the query.
-  return { ...term, strengths, weight: Math.log(2 + 2000 / (strengths.size + 30)) * (term.isVague ? vagueFactor : 1) };
+  return { ...term, sections, weight: Math.log(2 + 2000 / (sections.size + 30)) * (term.isVague ? vagueFactor : 1) };
 }
 
 function presenceOf(term, text) {
@@ -71,16 +80,35 @@ function densityOf(term, text) {
   return mentions && (presenceOf(term, text) * mentions) / (mentions + 0.4 + (0.6 * text.length) / usualSectionLength);
 }
 
-function scoreOf(page, section, terms, pairs) {
-  const coverage = averageOf(terms, term => (term.strengths.has(section) ? 1 : 0));
-  if (coverage < 1 / 3) return 0;
-  const strength = averageOf(terms, term => term.strengths.get(section) ?? 0);
-  const named = averageOf(terms, term => presenceOf(term, `${page.title} ${section.heading}`));
-  const neighbours = pairs.length && pairs.filter(pair => pair.test(`${section.heading} ${section.text}`)).length / pairs.length;
+function scoreSection(page, section, terms, pairs) {
+  const { heading, text } = section;
+  const named = presenceIn(`${page.title} ${heading}`, terms);
+  const neighbours = pairs.length && pairs.filter(pair => pair.test(`${heading} ${text}`)).length / pairs.length;
   // Who types one word of a title wants the page from its start.
   const namesPage = terms.length === 1 && section === page.sections[0] && named > 0;
-  const bonus = worth.wholeHeading * named * shareAsked(section.heading, terms) + worth.neighbours * neighbours;
-  return coverage * (strength + bonus + (namesPage ? worth.startOfPage : 0));
+  return (
+    worth.mentions * averageOf(terms, term => densityOf(term, text)) +
+    worth.askedHeading * named * shareAsked(heading, terms) +
+    worth.opening * presenceIn(`${heading} ${text.slice(0, openingLength)}`, terms) +
+    worth.neighbours * neighbours +
+    (namesPage ? worth.startOfPage : 0)
+  );
+}
+
+/** A page that is about the subject beats one whose long section happens to have all the words. */
+function scorePage({ title, sections }, terms) {
+  const shareWith = term => sections.filter(section => term.sections.has(section)).length / sections.length;
+  return (
+    worth.askedTitle * presenceIn(title, terms) * shareAsked(title, terms) +
+    worth.pageHeadings * presenceIn(sections.map(section => section.heading).join(" "), terms) +
+    worth.pageSpread * averageOf(terms, term => Math.sqrt(shareWith(term))) +
+    worth.pageCoverage * averageOf(terms, term => Math.sign(shareWith(term))) +
+    worth.pageOpening * presenceIn(sections[0].text.slice(0, pageOpeningLength), terms)
+  );
+}
+
+function presenceIn(text, terms) {
+  return averageOf(terms, term => presenceOf(term, text));
 }
 
 /** How much of a heading the query has. "Add a node" answers "add a broker", but "A node won't start" doesn't answer "start a node". */
@@ -88,11 +116,6 @@ function shareAsked(heading, terms) {
   const countOf = text => wordsOf(text).filter(isTelling).length;
   const rest = terms.reduce((text, term) => text.replace(term.pattern, " "), heading);
   return Math.max(0, 1 - countOf(rest) / (countOf(heading) || 1));
-}
-
-/** Is 1 if every section of the page has every term. Such a page is about the subject, and doesn't just mention it. */
-function spreadIn({ sections }, terms) {
-  return averageOf(terms, term => Math.sqrt(sections.filter(section => term.strengths.has(section)).length / sections.length));
 }
 
 function weightOf(page, query) {
