@@ -45,10 +45,11 @@ for (const [rule, query, heading] of [
   ["British spelling is understood", "custom serialiser", "Write a custom serializer"],
   ["a vague word counts little", "testcontainers alternative", "Find your tool"],
   ["all words count more than a heading with some", "encryption at rest", "What is not protected"],
-  ["neighbouring words may be in either order", "isr shrinking", "Too few replicas are in sync"],
+  ["neighbouring words may be in either order", "shrinking isr", "Under-replicated partitions"],
   ["a runbook answers a word for trouble", "replace dead controller", "Replace a controller by hand"],
   ["the list of runbooks comes after an answer", "delay a message 10 minutes", "Deliver a record later"],
   ["a lesson comes after a guide", "exactly once consume transform produce", "Process exactly once"],
+  ["the tutorial is entered at its first lesson", "getting started", "Send your first record"],
   ["a comparison comes after a guide", "where is streams state stored", "Where state is kept"],
   ["the changelog answers a question about releases", "release notes", "Releases"],
 ]) {

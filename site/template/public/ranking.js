@@ -24,6 +24,7 @@ const vagueFactor = 0.3;
 const troubleSigns = [
   /n't|_|error|exception|fail|corrupt|crash|expire|recover|restor|refus|denied|offline|timed out|spik|unable|unreach/i,
   /\b(no|not|cannot|cant|wont|doesnt|never|too|full|slow|lost|down|stuck|dead(?!.letter)|died|broken|hangs?|keeps|oom\w*)\b/i,
+  /sudden|mismatch|already in use|split.brain|\b(bugs?|r[au]n(s|ning)? out|out of (disk|memory|space)|fall(s|ing)? behind)\b/i,
 ];
 const moving = /\b(mov|migrat|switch|replac|compar|from\b|back\b|vs\b)/i;
 const usualSectionLength = 800;
@@ -129,6 +130,8 @@ function weightOf(page, query) {
   if (page.href === "docs/recover/README.html") return 0.5;
   // A runbook has the words of everyday tasks too, so it comes first only if the query sounds like trouble.
   if (page.part === "Recover" && !troubleSigns.some(sign => sign.test(query))) return 0.8;
+  // Who asks for the tutorial wants its first lesson.
+  if (page.href.startsWith("docs/tutorial/1-")) return 0.9;
   // Lessons and comparisons with other products touch on many subjects that have a page of their own.
   if (/tutorial\/|course\/|samples\//.test(page.href)) return 0.85;
   if (/(move|migrate)-from/.test(page.href) && !moving.test(query)) return 0.8;

@@ -10,8 +10,8 @@ const fillers = new Set(
 /** These words say what kind of answer is wanted, and not its subject. The manual hardly uses some, so they would seem important. */
 const vagueWords = new Set(
   `alternative approach available avoid basic checklist compare correctly equivalent example exist explain fix go good guide handle
-   happen help high issue make mean overview practice problem proper recommend safe sample simple specific support tip
-   troubleshoot tutorial understand usage without work`
+   happen help high issue make mean overview practice problem proper quickly recommend safe safely sample simple specific
+   suddenly support tip troubleshoot tutorial understand usage without work`
     .split(/\s+/)
     .map(stemOf),
 );
@@ -42,10 +42,11 @@ const synonyms = [
   "docker, container",
   "kubernetes, k8s",
   "cpu, core",
-  "throttle, quota, noisy",
+  "throttle, quota, noisy, hog, rate limit",
   "add, create",
   "change, alter, modify, update",
   "show, list, describe, view, check, see",
+  "look at, view, browse, inspect, peek",
   "find, search",
   "send, produce, publish, write",
   "read, consume, receive",
@@ -70,7 +71,8 @@ const synonyms = [
   "crash, down, unclean shutdown",
   "not, no, nothing, never, unable, can't, cannot, won't, doesn't, don't, isn't, aren't",
   "laptop, locally, development",
-  "quickstart, quick start, getting started, get started, install, download",
+  "quickstart, quick start, getting started, get started, tutorial",
+  "install, download",
   "c#, csharp, dotnet, .net",
   "command line, cli, terminal",
   "console, ui, gui",
@@ -78,6 +80,16 @@ const synonyms = [
   "graceful, clean, controlled",
   "not supported, unsupported, missing",
   "multiple, several",
+  "busy, busier, busiest, load, overloaded",
+  "latest, newest, most recent",
+  "mismatch, inconsistent",
+  "accidental, accident, mistake",
+  "prevent, protect",
+  "start over, start fresh, from scratch",
+  "reboot, restart",
+  "poison, bad record, malformed",
+  "username, user name",
+  "stored, kept",
   "auto, automatic",
   "no downtime, zero downtime, without downtime, rolling",
   "increase, raise, grow, enlarge, expand, resize",
