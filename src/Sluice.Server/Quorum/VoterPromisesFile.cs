@@ -59,8 +59,11 @@ internal sealed class VoterPromisesFile(LogDirectory directory)
         else
         {
             using IDiskFile file = directory.Disk.Open(Path, DiskOpenMode.ReadWrite);
-            file.WriteAt(_number % 2 * SlotDistance, bytes[..SlotBytes]);
-            if (promises.Memory != VoterMemory.Alone) file.Flush();
+            bool isFlushed = promises.Memory != VoterMemory.Alone;
+
+            // A power cut can tear every write that was not flushed, so such writes must all spare the same slot.
+            file.WriteAt(isFlushed ? _number % 2 * SlotDistance : 0, bytes[..SlotBytes]);
+            if (isFlushed) file.Flush();
         }
         _written = promises;
         _number++;
