@@ -37,6 +37,7 @@ public sealed class BrokerLifeTests : IDisposable
     public void A_damaged_list_of_methods_to_compile_does_not_keep_a_node_from_starting()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows() || Environment.ProcessorCount == 1, "no list is kept");
+        Assert.SkipUnless(File.Exists(Path.ChangeExtension(SluiceProgram.Path, "dll")), "the native program compiles no methods");
         string list = _directory["cache/sluice/start.jitprofile"];
         using (NodeProcess first = Start())
         {
@@ -208,7 +209,7 @@ public sealed class BrokerLifeTests : IDisposable
         string snapshot = Directory.GetFiles(_directory["data/__cluster_metadata-0"], "*.checkpoint").Single();
         using (FileStream stream = File.OpenWrite(snapshot)) stream.SetLength(1_500_000_000);
 
-        ProgramResult result = SluiceProgram.RunWith(("DOTNET_GCHeapHardLimit", "0x20000000"), "server", file);
+        ProgramResult result = SluiceProgram.RunWith(("DOTNET_GCHeapHardLimit", "20000000"), "server", file);
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains($"{snapshot} has 1500000000 bytes", result.ToString(), StringComparison.Ordinal);
