@@ -44,13 +44,16 @@ internal sealed class GroupDeletions(GroupQueries queries, GroupArguments reques
     private async Task<Dictionary<string, string>> FindObstaclesAsync(string[] groups)
     {
         var states = (await queries.ListAsync([], [], isWrapped: true)).ToDictionary(static one => one.Id, static one => one.State);
-        string unknown = IsStreams ? "does not exist or is not a streams group" : "is not a share group";
         return groups.Where(group => states.GetValueOrDefault(group) != GroupState.Empty).ToDictionary(
             static group => group,
             group => states.ContainsKey(group)
                 ? JavaErrorNames.Format(ErrorCode.NonEmptyGroup, $"{request.Kind} group '{group}' is not EMPTY.")
-                : $"java.lang.IllegalArgumentException: Group '{group}' {unknown}.");
+                : DescribeUnknown(group));
     }
+
+    private string DescribeUnknown(string group) => IsStreams
+        ? $"java.lang.IllegalArgumentException: Group '{group}' does not exist or is not a streams group."
+        : JavaErrorNames.Format(ErrorCode.GroupIdNotFound, $"Group '{group}' is not a share group.");
 
     /// <summary>Returns the lines that end the report.</summary>
     private async Task<string> DeleteTopicsAsync(string[] groups, Dictionary<string, string[]> topics)

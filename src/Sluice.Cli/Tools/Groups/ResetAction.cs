@@ -117,7 +117,8 @@ internal sealed class ResetAction(GroupQueries queries, GroupArguments request, 
                 terminal.Fail(first.Error!.Reason);
                 if (done.Count > 0) terminal.Fail($"These groups were reset before the failure: {string.Join(", ", done)}.");
                 string partitions = JavaText.FormatList(failed.Select(static result => result.Item));
-                throw new CommandFailedException($"Failed altering group offsets for the following partitions: {partitions}");
+                string reason = IsShare ? $"{JavaErrorNames.MessageOf(first.Error)} " : "";
+                throw new CommandFailedException($"{reason}Failed altering group offsets for the following partitions: {partitions}");
             }
             if (offsets.Length > 0) done.Add(group);
             if (await queries.DeleteTopicsAsync(topics) is not [{ Error: { } cause }, ..]) continue;

@@ -56,9 +56,14 @@ internal sealed class VerifiableShareConsumerTool(ToolArguments arguments, Event
         {
             if (!stop.IsCancellationRequested) terminal.Fail($"Error during processing, terminating share consumer process:\n{e.Message}");
         }
+
+        // Kafka's tool prints this event whenever its process is about to end, so without a signal it is the last one.
+        bool isRequested = stop.IsCancellationRequested;
+        if (isRequested) log.Write("shutdown_requested");
         await consumer.DisposeAsync();
         tool.Report();
         log.Write("shutdown_complete");
+        if (!isRequested) log.Write("shutdown_requested");
         return ExitCode.Ok;
     }
 
