@@ -22,9 +22,11 @@ internal static class MirrorTablePage
             If the target rejects a value, the mirror warns and tries again with the values under "Limits to try". These are the minimums
             and maximums that Kafka 4 and hosted services are known to enforce.
             [A rejected setting](mirror.md#settings-acls-and-positions) usually doesn't keep the mirror from copying the topic.
-            There are two exceptions. The mirror stops copying the topic if the target is left with a value that would make it delete
-            records that the source keeps, or overwrite their timestamps. The mirror also stops copying a schedule topic if the target
-            rejects its `sluice.schedule.delay.ms`.
+            The mirror stops copying the topic only in these cases:
+
+            * Without the setting, the target would delete records that the source keeps.
+            * Without the setting, the target would overwrite the records' timestamps.
+            * The topic is a schedule topic, and the rejected setting is `sluice.schedule.delay.ms`.
             """);
         page.AddTable(["Setting", "Treatment", "Defaults", "Limits to try", "Notes"], MirrorTable.Settings.Select(static rule => new[]
         {
