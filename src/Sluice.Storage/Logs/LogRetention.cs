@@ -89,6 +89,8 @@ internal static class LogRetention
     /// </summary>
     private static void FlushFirst(LogState state, int count)
     {
+        // The new log start is made durable, and the next start would report a folder that has it, but no topic id, as corrupt.
+        if (!state.IsFolderDurable) LogClose.FlushFolder(state);
         long flushedEnd = Math.Min(state.RecoveryPoint, state.IndexedEnd);
         for (int i = 0; i < count; i++)
         {

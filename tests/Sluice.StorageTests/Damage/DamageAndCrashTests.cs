@@ -1,3 +1,4 @@
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
@@ -145,6 +146,18 @@ public sealed class DamageAndCrashTests
 
         PartitionLog log = new CrashDirectory(disk, settings with { RetentionMs = 7L * 86_400_000 }).Log;
         Assert.Equal(0, log.DeleteOldSegments(CrashDirectory.NowMs + 60_000).Total);
+    }
+
+    [Fact]
+    public void A_log_whose_records_expire_before_its_first_flush_keeps_its_topic_id_through_a_power_cut()
+    {
+        using var fixture = new LogFixture(Settings with { RetentionMs = 1000 });
+        Append(fixture.Log, 1, records: 1);
+        Assert.Equal(1, fixture.Log.DeleteOldSegments(CrashDirectory.NowMs + 86_400_000).Total);
+
+        MemoryDisk disk = fixture.Memory.CrashImage(CrashPolicies.LoseContents);
+
+        Assert.Equal(LogFixture.TopicId, new PartitionMetadataFile(disk, $"{fixture.Path}/{PartitionMetadataFile.Name}").Read());
     }
 
     /// <summary>Stops the log in order, opens it again, and kills the process.</summary>
