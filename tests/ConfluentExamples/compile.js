@@ -72,8 +72,8 @@ function buildAddons() {
   dotnet('build', addons.folder, '-o', 'addons', '-v', 'q', '-nr:false', '-p:RunAnalyzers=false');
   csc('@addons.rsp', '-t:library', '-out:addons/Confluent.Kafka.OAuthBearer.Aws.dll',
     '-recurse:src/Confluent.Kafka.OAuthBearer.Aws/*.cs', 'src/Confluent.Kafka/Internal/LibrdkafkaStringParser.cs');
-  // This adds the packages that Sluice's client needs.
-  fs.cpSync(libraries, 'addons', { recursive: true });
+  // This adds the packages that Sluice's client needs. Ours are the oldest versions that work, so Confluent's newer ones must stay.
+  fs.cpSync(libraries, 'addons', { recursive: true, force: false });
 }
 
 // Returns the path of the program.
