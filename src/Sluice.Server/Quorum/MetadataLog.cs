@@ -64,7 +64,9 @@ internal sealed class MetadataLog : IDisposable
         var snapshots = new MetadataSnapshots(directory.Disk, PathIn(directory));
         snapshots.Load();
         OffsetAndEpoch latest = snapshots.Latest ?? default;
-        MetadataLogCheck.ThrowIfDamaged(directory.Disk, PathIn(directory), latest.Offset, evidence);
+
+        // Such corruption is harmless only until the log has grown. The next start would then refuse the log, so the log is replaced now.
+        bool isCorruptBeforeSnapshot = MetadataLogCheck.Verify(directory.Disk, PathIn(directory), latest.Offset, evidence);
         var opening = new LogOpenState(Uuid.MetadataTopic, CleanShutdown: false, latest.Offset, LogStartOffset: 0, HighWatermark: 0);
         PartitionLog log = PartitionLog.Open(directory, Partition, LogSettingsOf(settings), opening, nowMs);
         try
@@ -76,7 +78,7 @@ internal sealed class MetadataLog : IDisposable
             // controllers may have records of an older epoch there.
             log.TruncateTo(log.LogEndOffset, nowMs);
             bool endsEarly = latest.Offset > log.LogEndOffset || (log.LatestEpoch >= 0 && latest.Epoch > log.LatestEpoch);
-            if (endsEarly || IsHalfReplaced(log, latest.Offset))
+            if (endsEarly || isCorruptBeforeSnapshot || IsHalfReplaced(log, latest.Offset))
             {
                 _ = snapshots.Read(latest); // throws if the snapshot is damaged, while the log is still there
                 log.TruncateFullyAndStartAt(latest.Offset, nowMs);

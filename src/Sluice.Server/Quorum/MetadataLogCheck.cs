@@ -48,9 +48,13 @@ internal sealed class MetadataLogCheck
     /// Throws <see cref="MetadataFaultException"/>, with a message for the user, if recovery would remove flushed records that the newest
     /// snapshot does not contain. That snapshot ends at <paramref name="snapshotOffset"/>.
     /// </summary>
-    public static void ThrowIfDamaged(IDisk disk, string directory, long snapshotOffset, MetadataEvidence evidence)
+    /// <returns>True if the log is corrupt, but the snapshot contains all of its records.</returns>
+    public static bool Verify(IDisk disk, string directory, long snapshotOffset, MetadataEvidence evidence)
     {
-        if (disk.DirectoryExists(directory)) new MetadataLogCheck(disk, directory, snapshotOffset, evidence).Run();
+        if (!disk.DirectoryExists(directory)) return false;
+        var check = new MetadataLogCheck(disk, directory, snapshotOffset, evidence);
+        check.Run();
+        return check._damage?.Offset < snapshotOffset;
     }
 
     private void Run()

@@ -209,6 +209,25 @@ public sealed class DamagedMetadataLogTests
         Assert.NotNull(node.Image.Topics.Find("three"));
     }
 
+    [Fact]
+    public void Corruption_that_a_snapshot_covers_does_not_prevent_a_later_start()
+    {
+        (MemoryDisk disk, List<(long Position, long Offset)> batches) = Make(isClean: true);
+        using MetadataFixture first = new MetadataFixture(disk, dynamicQuorum: false).Run();
+        var content = new SnapshotContent(0, null, [.. ImageWriter.Write(first.Image)]);
+        SnapshotFile.Write(disk, DiskPaths.ParentOf(Log)!, new StoredSnapshot(first.Driver.Node.Log.FlushedEnd, content), 0);
+        first.Restart();
+        MemoryDisk corrupt = disk.CrashImage(CrashPolicies.KeepAll);
+        corrupt.FlipBit(Log, batches[1].Position + 63, 1);
+        using MetadataFixture second = new MetadataFixture(corrupt, dynamicQuorum: false).Run();
+        long grownEnd = second.Driver.Node.Log.FlushedOffset;
+
+        second.Restart();
+
+        Assert.InRange(second.Driver.Node.Log.EndOffset, grownEnd, long.MaxValue);
+        Assert.NotNull(second.Run().Image.Topics.Find("three"));
+    }
+
     private static (MemoryDisk Disk, List<(long Position, long Offset)> Batches) Make(bool isClean)
     {
         MetadataFixture node = new MetadataFixture().RunWithBroker();
