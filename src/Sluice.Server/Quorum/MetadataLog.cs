@@ -78,7 +78,10 @@ internal sealed class MetadataLog : IDisposable
             // controllers may have records of an older epoch there.
             log.TruncateTo(log.LogEndOffset, nowMs);
             bool endsEarly = latest.Offset > log.LogEndOffset || (log.LatestEpoch >= 0 && latest.Epoch > log.LatestEpoch);
-            if (endsEarly || isCorruptBeforeSnapshot || IsHalfReplaced(log, latest.Offset))
+
+            // The check may miss intact batches behind the corruption, which the recovery keeps.
+            bool isRedundant = isCorruptBeforeSnapshot && log.LogEndOffset <= latest.Offset;
+            if (endsEarly || isRedundant || IsHalfReplaced(log, latest.Offset))
             {
                 _ = snapshots.Read(latest); // throws if the snapshot is damaged, while the log is still there
                 log.TruncateFullyAndStartAt(latest.Offset, nowMs);

@@ -48,7 +48,7 @@ internal sealed class MetadataLogCheck
     /// Throws <see cref="MetadataFaultException"/>, with a message for the user, if recovery would remove flushed records that the newest
     /// snapshot does not contain. That snapshot ends at <paramref name="snapshotOffset"/>.
     /// </summary>
-    /// <returns>True if the log is corrupt, but the snapshot contains all of its records.</returns>
+    /// <returns>True if the log is corrupt before the end of the snapshot, and no later record was found.</returns>
     public static bool Verify(IDisk disk, string directory, long snapshotOffset, MetadataEvidence evidence)
     {
         if (!disk.DirectoryExists(directory)) return false;

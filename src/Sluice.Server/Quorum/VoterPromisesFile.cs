@@ -11,8 +11,8 @@ namespace Sluice.Server.Quorum;
 /// <summary>
 /// The file <c>voter-promises</c> of a controller. It lies beside the folder of the metadata log, so that it outlives that folder, and
 /// Apache Kafka ignores it. Owned by the metadata lane.
-/// <para>It has two slots, at bytes 0 and 512, which are overwritten in turn, so that a torn write or a changed bit leaves one. A slot has,
-/// big-endian: the number of the write (8 bytes), the CRC-32C of the cluster id (4), <see cref="VoterMemory"/> (4), the epoch (4), its
+/// <para>It has two slots, at bytes 0 and 512, so that a torn write or a changed bit leaves one. Flushed writes use them in turn. A slot
+/// has, big-endian: the number of the write (8 bytes), the CRC-32C of the cluster id (4), <see cref="VoterMemory"/> (4), the epoch (4), its
 /// leader (4), the id (4) and the directory id (16) of the candidate that got the vote, the end offset of the log (8) and its last epoch
 /// (4), and the CRC-32C of all that (4).</para>
 /// </summary>

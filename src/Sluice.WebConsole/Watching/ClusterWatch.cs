@@ -133,7 +133,8 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
         {
             if (_stop.IsCancellationRequested) return;
             LogFailure(log, e);
-            _snapshot = before with { Freshness = before.Freshness with { Notes = ["Could not read the cluster. The log says why."] } };
+            string[] notes = ["Could not read the cluster. The log says why."];
+            _snapshot = before with { Freshness = before.Freshness with { IntervalMs = before.NecessaryPauseMs, Notes = notes } };
         }
         lock (_lock)
         {
