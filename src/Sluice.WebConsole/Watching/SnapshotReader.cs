@@ -32,7 +32,9 @@ internal static class SnapshotReader
             {
                 Freshness = before.Freshness with
                 {
-                    IntervalMs = before.NecessaryPauseMs, Notes = reading.ListNotes(), LacksController = true,
+                    IntervalMs = before.NecessaryPauseMs,
+                    Notes = reading.ListNotes(),
+                    LacksController = true,
                 },
                 Health = unknown.Continue(before.Health),
             };
