@@ -13,32 +13,7 @@ internal static class SnapshotReader
         long start = reading.Now;
         HealthSnapshot? examined = await reading.ReadHealthAsync(controllers, before.ClusterDenial);
         if (examined is not { Cluster: var cluster, Topics: { } descriptions })
-        {
-            if (reading.LacksMemory)
-            {
-                // The old snapshot is given up, because the node may need its memory.
-                var freshness = new Freshness(start, RefreshPause.WithoutMemoryMs, reading.ListNotes());
-                return ClusterSnapshot.CreateEmpty(start) with
-                {
-                    NecessaryPauseMs = RefreshPause.WithoutMemoryMs,
-                    Freshness = freshness,
-                    Health = new Health("warning", ConsoleMemory.Advice, start, []),
-                };
-            }
-            Health unknown = examined is null
-                ? new Health("error", "The cluster does not respond.", start, [])
-                : Health.Describe(examined, start);
-            return before with
-            {
-                Freshness = before.Freshness with
-                {
-                    IntervalMs = before.NecessaryPauseMs,
-                    Notes = reading.ListNotes(),
-                    LacksController = true,
-                },
-                Health = unknown.Continue(before.Health),
-            };
-        }
+            return DescribeFailure(reading, examined, before, start);
 
         // A client learns of all brokers when it looks for one. Otherwise, the second one would depend on the bootstrap servers.
         if (!cluster.Brokers.SequenceEqual(before.Cluster.Brokers) && cluster.Brokers.LastOrDefault(static one => !one.IsFenced) is { } any)
@@ -69,6 +44,34 @@ internal static class SnapshotReader
         // Rates need two snapshots, so the second one must come soon.
         long pauseMs = health.Level == "ok" && before.IsRead ? RefreshPause.ChooseRoutineMs(necessaryMs, items) : necessaryMs;
         return after with { NecessaryPauseMs = necessaryMs, Freshness = after.Freshness with { IntervalMs = pauseMs } };
+    }
+
+    private static ClusterSnapshot DescribeFailure(Reading reading, HealthSnapshot? examined, ClusterSnapshot before, long start)
+    {
+        if (reading.LacksMemory)
+        {
+            // The old snapshot is given up, because the node may need its memory.
+            var freshness = new Freshness(start, RefreshPause.WithoutMemoryMs, reading.ListNotes());
+            return ClusterSnapshot.CreateEmpty(start) with
+            {
+                NecessaryPauseMs = RefreshPause.WithoutMemoryMs,
+                Freshness = freshness,
+                Health = new Health("warning", ConsoleMemory.Advice, start, []),
+            };
+        }
+        Health unknown = examined is null
+            ? new Health("error", "The cluster does not respond.", start, [])
+            : Health.Describe(examined, start);
+        return before with
+        {
+            Freshness = before.Freshness with
+            {
+                IntervalMs = before.NecessaryPauseMs,
+                Notes = reading.ListNotes(),
+                LacksController = true,
+            },
+            Health = unknown.Continue(before.Health),
+        };
     }
 
     /// <summary>A broker's settings name another topic only after a restart. So they are not read each time.</summary>

@@ -56,6 +56,12 @@ internal static class MirrorTablePage
         {
             rule.Kind, Describe(rule.Treatment, rule.Advice), $"{rule.Note} {rule.Advice}".Trim(),
         }));
+        AddSources(page);
+        return page;
+    }
+
+    private static void AddSources(Markdown page)
+    {
         page.Add("## Sources");
         page.Add("""
             The rules for Redpanda, Amazon MSK and Confluent's products have not been tested against those products.
@@ -74,7 +80,6 @@ internal static class MirrorTablePage
               configurations, source code and listings of real clusters. The tables may lack some of these settings and topics.
               If a topic is missing from the table, the mirror copies it like any other topic.
             """);
-        return page;
     }
 
     private static string ListNames(string names) => string.Join(", ", names.Split(' ').Select(Markdown.Code));

@@ -32,12 +32,11 @@ test("a page says that it is out of date while the console can't be reached", as
   await expect(page.getByRole("alert")).toHaveCount(0);
 });
 
-test("a list is loaded again only when the node has its next snapshot", async ({ page }) => {
+test("a list is loaded again only when the node has its next snapshot", async ({ page, node }) => {
   await page.clock.install();
-  await page.route("**/api/v1/brokers", async route => {
-    const list = await (await route.fetch()).json();
-    await route.fulfill({ json: { ...list, freshness: { ...list.freshness, nextSnapshotInMs: 600_000 } } });
-  });
+  const list = await node.api<{ freshness: object }>("GET", "brokers");
+  const json = { ...list, freshness: { ...list.freshness, nextSnapshotInMs: 600_000 } };
+  await page.route("**/api/v1/brokers", route => route.fulfill({ json }));
   // The page counts its own calls, so that the count is exact as soon as the timers have run.
   await page.addInitScript(() => {
     const send = window.fetch;
