@@ -65,7 +65,7 @@ internal sealed class MetadataLog : IDisposable
         snapshots.Load();
         OffsetAndEpoch latest = snapshots.Latest ?? default;
 
-        // Such corruption is harmless only until the log has grown. The next start would then refuse the log, so the log is replaced now.
+        // Corruption that the snapshot covers is harmless until the log grows. A later start would reject the log, so it is replaced now.
         bool isCorruptBeforeSnapshot = MetadataLogCheck.Verify(directory.Disk, PathIn(directory), latest.Offset, evidence);
         var opening = new LogOpenState(Uuid.MetadataTopic, CleanShutdown: false, latest.Offset, LogStartOffset: 0, HighWatermark: 0);
         PartitionLog log = PartitionLog.Open(directory, Partition, LogSettingsOf(settings), opening, nowMs);
@@ -79,7 +79,7 @@ internal sealed class MetadataLog : IDisposable
             log.TruncateTo(log.LogEndOffset, nowMs);
             bool endsEarly = latest.Offset > log.LogEndOffset || (log.LatestEpoch >= 0 && latest.Epoch > log.LatestEpoch);
 
-            // The check may miss intact batches behind the corruption, which the recovery keeps.
+            // The check may miss intact batches behind the corruption. The recovery keeps those batches, and they must not be deleted.
             bool isRedundant = isCorruptBeforeSnapshot && log.LogEndOffset <= latest.Offset;
             if (endsEarly || isRedundant || IsHalfReplaced(log, latest.Offset))
             {

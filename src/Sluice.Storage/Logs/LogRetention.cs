@@ -89,7 +89,7 @@ internal static class LogRetention
     /// </summary>
     private static void FlushFirst(LogState state, int count)
     {
-        // The new log start is made durable, and the next start would report a folder that has it, but no topic id, as corrupt.
+        // The topic id must be durable before the new log start is. Otherwise, the node would report corruption after a power cut.
         if (!state.IsFolderDurable) LogClose.FlushFolder(state);
         long flushedEnd = Math.Min(state.RecoveryPoint, state.IndexedEnd);
         for (int i = 0; i < count; i++)

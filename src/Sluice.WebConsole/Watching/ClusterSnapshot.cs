@@ -41,7 +41,7 @@ internal sealed record ClusterSnapshot(Freshness Freshness, ClusterDescription C
 
     public IReadOnlyList<ClusterEvent> Events { get; init; } = [];
 
-    /// <summary>The shortest pause that the cost of reading this snapshot allows. It applies once the cluster has a problem.</summary>
+    /// <summary>The pause between refreshes while the cluster has a problem. The pause grows with the cost of a refresh.</summary>
     public long NecessaryPauseMs { get; init; }
 
     public double? RecordsInPerSecond { get; private init; }

@@ -9,6 +9,6 @@ internal sealed record Freshness(long Time, long IntervalMs, IReadOnlyList<strin
     /// <summary>Whether no controller responds. Then nobody notices that a broker fails, and it stays "up" and "in sync".</summary>
     public bool LacksController { get; init; }
 
-    /// <summary>How long the snapshot stays as it is. A tab that shows only the snapshot's figures need not ask again before.</summary>
+    /// <summary>The time until the next refresh. A tab that shows only the snapshot's figures can wait that long to poll again.</summary>
     public long NextSnapshotInMs { get; init; }
 }
