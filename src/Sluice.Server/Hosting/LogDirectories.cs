@@ -56,6 +56,7 @@ internal sealed class LogDirectories : IDisposable
             MaxBatchBytes = memory.StoredBatch,
             BacklogBytes = seams.MachineBytes / 4 / Math.Max(1, disk.LogDirs.Count),
             Space = new SpaceRules(disk.ReserveBytes, TopicNames.IsInternal),
+            OnRecordsDeletedForSpace = seams.Loggers.Logs.RecordsDeletedForSpace,
         };
         List<LogDirectory> opened = [];
         try

@@ -145,6 +145,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
             MetadataLog log = MetadataLog.Open(services.Directory, services.Settings.Quorum, services.Buffers, repair.Evidence, nowMs);
             try
             {
+                if (log.WasCorrupt) services.Log.CorruptLogReplaced(log.Path, log.StartOffset);
                 return new MetadataDriver(services, log, repair);
             }
             catch

@@ -50,6 +50,9 @@ internal sealed class MetadataLog : IDisposable
     /// <summary>Records before this offset were lost with their file. That matters only while it is above the start of the log.</summary>
     public long LostEnd { get; private set; }
 
+    /// <summary>True if <see cref="Open"/> replaced a corrupt log by the snapshot that covers it.</summary>
+    public bool WasCorrupt { get; private init; }
+
     /// <summary>Learns the path of each log file that another program has deleted or cut.</summary>
     public Action<string>? OnFileLost { get; set; }
 
@@ -91,7 +94,7 @@ internal sealed class MetadataLog : IDisposable
 
             // The folder may be new, and has no record yet. A power cut must not take it, because it will have the vote of this node.
             directory.Disk.SyncDirectory(directory.Path);
-            var opened = new MetadataLog(log, snapshots, buffers) { ChecksEpochs = evidence.CanBeFetched };
+            var opened = new MetadataLog(log, snapshots, buffers) { ChecksEpochs = evidence.CanBeFetched, WasCorrupt = isRedundant };
             opened.Flush();
             return opened;
         }

@@ -4,7 +4,7 @@ using Sluice.Storage.Disks;
 
 namespace Sluice.Server.Quorum;
 
-/// <summary>What the metadata lane logs about its files and the quorum: events 30 to 39, 48, 281, and 440 to 445.</summary>
+/// <summary>What the metadata lane logs about its files and the quorum: events 30 to 39, 48, 281, and 440 to 451.</summary>
 internal static partial class QuorumLogMessages
 {
     [LoggerMessage(30, LogLevel.Warning, "The metadata quorum reports: {Event}.")]
@@ -70,6 +70,10 @@ internal static partial class QuorumLogMessages
     [LoggerMessage(450, LogLevel.Warning, "The metadata file {Path} was deleted or cut by another program. This node saves again what it "
         + "still has. Keep log rotation and cleanup jobs away from this directory: its .log files are data.")]
     public static partial void MetadataFileLost(this ILogger log, string path);
+
+    [LoggerMessage(451, LogLevel.Warning, "The metadata log in {Folder} was corrupt, so it was replaced by the snapshot at offset "
+        + "{Offset}, which contains all of its changes. Check the disk of this node.")]
+    public static partial void CorruptLogReplaced(this ILogger log, string folder, long offset);
 
     [LoggerMessage(445, LogLevel.Warning, "The damaged copy of the metadata could not be removed, or marked as kept.")]
     public static partial void DamagedMetadataNotRemoved(this ILogger log, DiskException failure);

@@ -138,7 +138,7 @@ public sealed partial class LogDirectory : IDisposable
                 LogDirectoryProblem.Locked,
                 $"Log directory {path} is in use by another process, which holds {path}/{LockName}. "
                 + "Stop that broker, or give this one other log.dirs.");
-            LeftBehindSpace.FreeIfScarce(services.Disk, path);
+            LeftBehindSpace.FreeIfScarce(services.Disk, path, services.OnRecordsDeletedForSpace);
             MetaProperties properties = LogDirectoryIdentity.Establish(path, services, expected, nowMs);
             return new LogDirectory(path, services, properties, held);
         }

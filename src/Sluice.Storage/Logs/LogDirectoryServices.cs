@@ -25,6 +25,9 @@ public sealed record LogDirectoryServices(IDisk Disk, FileLeases Files, IndexBud
     /// <summary>How much of each disk the records of producers must leave free.</summary>
     public SpaceRules Space { get; init; } = SpaceRules.None;
 
+    /// <summary>Receives the path of each deleted partition whose records were removed so that the node can start on a full disk.</summary>
+    internal Action<string>? OnRecordsDeletedForSpace { get; init; }
+
     /// <summary>Guards are numbered here, because a log replaces all that it knows of producers when it is truncated.</summary>
     internal StrongBox<long> LastGuard { get; } = new();
 

@@ -12,15 +12,27 @@ internal static class LeftBehindSpace
     private const long BytesForStart = 1 << 20;
 
     /// <summary>Frees the space if the disk is nearly full. Nobody else uses the partitions of the directory yet.</summary>
-    public static void FreeIfScarce(IDisk disk, string directory)
+    /// <param name="disk">The disk of the log directory.</param>
+    /// <param name="directory">The path of the log directory.</param>
+    /// <param name="onRecordsDeleted">Receives the path of each deleted partition whose records can no longer be restored.</param>
+    public static void FreeIfScarce(IDisk disk, string directory, Action<string>? onRecordsDeleted = null)
     {
         try
         {
             if (!disk.Space(directory).IsScarce) return;
-            FreeAll(disk, directory, alsoDeleted: false);
+            List<(string Path, PartitionDirectoryKind Kind)> partitions = ListPartitions(disk, directory);
+            foreach ((string path, PartitionDirectoryKind kind) in partitions)
+            {
+                if (kind is PartitionDirectoryKind.Current or PartitionDirectoryKind.Deleted) FreeUnused(disk, path);
+            }
 
             // A deleted or unfinished folder may be the last copy of a replica that was moved, which is not known yet.
-            if (disk.Space(directory).UsableBytes < BytesForStart) FreeAll(disk, directory, alsoDeleted: true);
+            if (disk.Space(directory).UsableBytes >= BytesForStart) return;
+            foreach ((string path, PartitionDirectoryKind kind) in partitions)
+            {
+                if (kind == PartitionDirectoryKind.Deleted && DeleteSegments(disk, path)) onRecordsDeleted?.Invoke(path);
+                FreeUnused(disk, path);
+            }
         }
         catch (DiskException)
         {
@@ -28,30 +40,45 @@ internal static class LeftBehindSpace
         }
     }
 
-    private static void FreeAll(IDisk disk, string directory, bool alsoDeleted)
+    private static List<(string Path, PartitionDirectoryKind Kind)> ListPartitions(IDisk disk, string directory)
     {
+        List<(string Path, PartitionDirectoryKind Kind)> partitions = [];
         foreach (DiskEntry entry in disk.List(directory))
         {
-            if (!entry.IsDirectory || !PartitionDirectoryName.TryParse(entry.Name, out PartitionDirectoryName name)) continue;
-            if (alsoDeleted || name.Kind is PartitionDirectoryKind.Current or PartitionDirectoryKind.Deleted)
-                Free(disk, $"{directory}/{entry.Name}", isDeleted: alsoDeleted && name.Kind == PartitionDirectoryKind.Deleted);
+            if (entry.IsDirectory && PartitionDirectoryName.TryParse(entry.Name, out PartitionDirectoryName name))
+                partitions.Add(($"{directory}/{entry.Name}", name.Kind));
         }
+        return partitions;
     }
 
-    /// <summary>Of a deleted partition, the other files stay, because the start wants to know which topic it belonged to.</summary>
-    private static void Free(IDisk disk, string partition, bool isDeleted)
+    /// <summary>
+    /// Deletes the log files of a deleted partition, and returns true if there were any. The other files stay, because the start needs
+    /// to know which topic the partition belonged to.
+    /// </summary>
+    private static bool DeleteSegments(IDisk disk, string partition)
+    {
+        bool hasDeleted = false;
+        foreach (DiskEntry entry in disk.List(partition))
+        {
+            if (entry.IsDirectory || !SegmentFiles.TryParseOffset(entry.Name, out _)) continue;
+            if (!entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal)) continue;
+            disk.DeleteFile($"{partition}/{entry.Name}");
+            hasDeleted = true;
+        }
+        return hasDeleted;
+    }
+
+    private static void FreeUnused(IDisk disk, string partition)
     {
         string? active = null;
         foreach (DiskEntry entry in disk.List(partition))
         {
             if (entry.IsDirectory || !SegmentFiles.TryParseOffset(entry.Name, out _)) continue;
-            bool isLog = entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal);
-            if (isLog && isDeleted) disk.DeleteFile($"{partition}/{entry.Name}");
-            else if (entry.Name.EndsWith(SegmentFiles.Log + SegmentFiles.Deleted, StringComparison.Ordinal))
+            if (entry.Name.EndsWith(SegmentFiles.Log + SegmentFiles.Deleted, StringComparison.Ordinal))
                 KeepOnlyName(disk, $"{partition}/{entry.Name}");
             else if (entry.Name.EndsWith(SegmentFiles.Log + SegmentFiles.Cleaned, StringComparison.Ordinal))
                 Empty(disk, $"{partition}/{entry.Name}");
-            else if (isLog) active = entry.Name;
+            else if (entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal)) active = entry.Name;
         }
         if (active is null) return;
         using IDiskFile file = disk.Open($"{partition}/{active}", DiskOpenMode.ReadWrite);

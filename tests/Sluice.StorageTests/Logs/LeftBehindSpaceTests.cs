@@ -24,7 +24,9 @@ public sealed class LeftBehindSpaceTests
             using IDiskFile file = disk.Open(path, DiskOpenMode.CreateNew);
             file.WriteAt(0, new byte[capacity > 1_000_000 ? 10_000_000 : 100_000]);
         }
-        LeftBehindSpace.FreeIfScarce(disk, "/data");
+        List<string> reported = [];
+        LeftBehindSpace.FreeIfScarce(disk, "/data", reported.Add);
+        Assert.Equal(keepsFolder ? [] : [DiskPaths.ParentOf(Deleted)!], reported);
         Assert.Equal((keepsFolder, true, true), (disk.FileExists(Deleted), disk.FileExists(Replaced), disk.FileExists(Active)));
         Assert.Equal(keepsSegment, disk.Find(Replaced)?.Length > 0);
     }

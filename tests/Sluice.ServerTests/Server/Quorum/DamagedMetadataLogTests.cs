@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using Sluice.Base;
 using Sluice.Metadata.Images;
@@ -226,6 +227,37 @@ public sealed class DamagedMetadataLogTests
 
         Assert.InRange(second.Driver.Node.Log.EndOffset, grownEnd, long.MaxValue);
         Assert.NotNull(second.Run().Image.Topics.Find("three"));
+        Assert.Single(second.Log.Lines, static line => line.Contains("was corrupt, so it was replaced", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Changes_after_the_snapshot_survive_corruption_that_hides_them_from_the_check()
+    {
+        using MetadataFixture first = new MetadataFixture().RunWithBroker();
+        for (int i = 0; i < 100; i++) first.CreateTopic($"covered-{i}");
+        var content = new SnapshotContent(0, null, [.. ImageWriter.Write(first.Image)]);
+        SnapshotFile.Write(first.Disk, DiskPaths.ParentOf(Log)!, new StoredSnapshot(first.Driver.Node.Log.FlushedEnd, content), 0);
+        first.Restart();
+        first.Run().CreateTopic("later");
+        MemoryDisk corrupt = first.Disk.CrashImage(CrashPolicies.KeepAll);
+        ExhaustSearchForIntactBatches(corrupt);
+
+        using MetadataFixture second = new MetadataFixture(corrupt, dynamicQuorum: false).Run();
+
+        Assert.NotNull(second.Image.Topics.Find("later"));
+    }
+
+    /// <summary>Overwrites the start of the log with headers that each claim the rest of the file, and have a wrong checksum.</summary>
+    private static void ExhaustSearchForIntactBatches(MemoryDisk disk)
+    {
+        using IDiskFile file = disk.Open(Log, DiskOpenMode.ReadWrite);
+        byte[] header = new byte[RecordBatchHeader.Size];
+        file.ReadAt(0, header);
+        for (int position = 0; position < 32 * header.Length; position += header.Length)
+        {
+            BinaryPrimitives.WriteInt32BigEndian(header.AsSpan(sizeof(long)), (int)file.Length - position - sizeof(long) - sizeof(int));
+            file.WriteAt(position, header);
+        }
     }
 
     private static (MemoryDisk Disk, List<(long Position, long Offset)> Batches) Make(bool isClean)
