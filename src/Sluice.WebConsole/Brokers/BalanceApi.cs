@@ -113,7 +113,8 @@ internal static class BalanceApi
         Dictionary<TopicPartition, IReadOnlyList<int>?> targets = [];
         foreach (TrackedMove move in progress.Moves) targets[move.Partition] = move.Move.To;
         call.Audit(string.Join("; ", targets.Select(static target => $"{target.Key} to {string.Join(',', target.Value!)}")));
-        foreach (var result in await call.Admin.AlterPartitionReassignmentsAsync(targets, cancellationToken: call.Cancellation))
-            result.EnsureSuccess();
+        var results = await call.Admin.AlterPartitionReassignmentsAsync(targets, cancellationToken: call.Cancellation);
+        call.Watch.OnChanged();
+        foreach (var result in results) result.EnsureSuccess();
     }
 }
