@@ -9,14 +9,17 @@ internal sealed class HeldMessages(TimeProvider time)
     private Dictionary<int, PartitionOffset>? _newer;
     private long _lastRead;
 
-    /// <summary>Adds a note if the committed ends have not reached the high watermarks of a while ago.</summary>
-    public async Task NoteAsync(TopicLogs logs, Dictionary<int, PartitionOffset> ends)
+    /// <summary>Reads the high watermarks, unless they are recent. A tail needs them only while a partition stands still.</summary>
+    public async Task ReadHighWatermarksAsync(TopicLogs logs)
     {
-        if (_newer is null || time.GetElapsedTime(_lastRead) >= Interval)
-        {
-            (_older, _newer) = (_newer ?? [], await logs.FindAsync(logs.Partitions, OffsetSpec.Latest, IsolationLevel.ReadUncommitted));
-            _lastRead = time.GetTimestamp();
-        }
+        if (_newer is not null && time.GetElapsedTime(_lastRead) < Interval) return;
+        (_older, _newer) = (_newer ?? [], await logs.FindAsync(logs.Partitions, OffsetSpec.Latest, IsolationLevel.ReadUncommitted));
+        _lastRead = time.GetTimestamp();
+    }
+
+    /// <summary>Adds a note if the committed ends have not reached the high watermarks of a while ago.</summary>
+    public void AddNote(TopicLogs logs, Dictionary<int, PartitionOffset> ends)
+    {
         if (ends.Any(one => one.Value.Offset.Value < _older.GetValueOrDefault(one.Key)?.Offset.Value))
             logs.Notes.Add("An open transaction holds back the newest messages. They are shown when it has ended.");
     }

@@ -19,6 +19,9 @@ internal sealed class Tails(Turns turns)
     private const int MessagesPerSample = 20;
     private const double SamplesPerSecond = 0.5;
 
+    /// <summary>A sample leaves out most messages anyway, so it may miss a new partition for some seconds, which saves a request.</summary>
+    private const int SamplesPerDescription = 5;
+
     // All tails share these rates.
     private const double SharedBytesPerSecond = 4 << 20;
     private const double SharedLooksPerSecond = 16;
@@ -60,22 +63,26 @@ internal sealed class Tails(Turns turns)
         string? position = call.Query("after");
         IReadOnlyList<string>? notes = null;
         TimeSpan rest = TimeSpan.Zero;
+        TopicDescription? recent = null;
+        int samplesInRow = 0;
         while (true)
         {
             Look look;
             try
             {
-                look = await turns.RunAsync(call, topic, logs => LookAsync(logs, filter, position, rest, held, call.Time));
+                look = await turns.RunAsync(call, topic, logs => LookAsync(logs, filter, position, rest, held, call.Time), recent);
             }
             catch (Exception failure) when (IsTemporary(failure))
             {
                 string note = $"The tail is waiting. {failure.Message}";
-                look = new Look(new MessagePage([], null, 0, 0, 0, 0) { Position = position, Notes = [note] }, 0, IsSample: false);
+                look = new Look(new MessagePage([], null, 0, 0, 0, 0) { Position = position, Notes = [note] }, null, 0, IsSample: false);
             }
             MessagePage page = look.Page;
             if (page.Position != position || notes?.SequenceEqual(page.Notes) != true)
                 await feed.SendAsync(page, MessagesJson.Default.MessagePage);
             (position, notes) = (page.Position, page.Notes);
+            samplesInRow = look.IsSample ? samplesInRow + 1 : 0;
+            recent = samplesInRow % SamplesPerDescription == 0 ? null : look.Topic;
             rest = FindRest(page.Messages.Count, page.ReadBytes, look.Partitions, _running.Taken, look.IsSample);
             await Task.Delay(rest, call.Time, call.Cancellation);
         }
@@ -90,7 +97,9 @@ internal sealed class Tails(Turns turns)
             : Cursor.Read(logs.Id, position).ToDictionary(static one => one.Partition, static one => one.End);
         List<OffsetRange> ranges = [];
         Dictionary<int, PartitionOffset> ends = await logs.FindAsync(logs.Partitions, OffsetSpec.Latest);
-        await held.NoteAsync(logs, ends);
+        bool areAllAdvancing = ends.All(end => end.Value.Offset.Value > seen.GetValueOrDefault(end.Key, long.MaxValue));
+        if (!areAllAdvancing) await held.ReadHighWatermarksAsync(logs);
+        held.AddNote(logs, ends);
         foreach ((int partition, PartitionOffset end) in ends)
         {
             // If the budget is not enough for all partitions, it must not always be the same that are shown.
@@ -107,11 +116,11 @@ internal sealed class Tails(Turns turns)
         var scan = new MessageScan(logs, new BatchSearch(filter, Excerpt.Preview, budget, logs)) { SkipsUnread = true };
         MessagePage page = await scan.RunAsync([.. ranges], limit);
         string reached = Cursor.Write(logs.Id, seen.Select(static one => new OffsetRange(one.Key, 0, one.Value, 0)));
-        return new Look(page with { Position = reached }, logs.Partitions.Count, isSample);
+        return new Look(page with { Position = reached }, logs.Description, logs.Partitions.Count, isSample);
     }
 
     private static bool IsTemporary(Exception failure) => failure is ProblemException { Status: 503 or 504 }
         or KafkaTimeoutException or KafkaException { IsRetriable: true, Error.Code: not ErrorCode.UnknownTopicOrPartition };
 
-    private sealed record Look(MessagePage Page, int Partitions, bool IsSample);
+    private sealed record Look(MessagePage Page, TopicDescription? Topic, int Partitions, bool IsSample);
 }

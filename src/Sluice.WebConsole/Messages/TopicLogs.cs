@@ -11,6 +11,8 @@ internal sealed class TopicLogs(IAdminClient admin, TopicDescription topic, Reco
     /// <summary>The cursor for more partitions would not fit into a URL.</summary>
     public const int MaxPartitions = 2000;
 
+    public TopicDescription Description => topic;
+
     public Uuid Id => topic.Id;
 
     public string Name => topic.Name;
@@ -26,9 +28,8 @@ internal sealed class TopicLogs(IAdminClient admin, TopicDescription topic, Reco
     public List<string> Notes { get; } = [];
 
     /// <summary>Finds the leaders of the partition that the query names, or of all.</summary>
-    public static async Task<TopicLogs> OpenAsync(Call call, string name, CancellationToken cancellation)
+    public static TopicLogs Open(Call call, TopicDescription topic, CancellationToken cancellation)
     {
-        TopicDescription topic = await call.Admin.DescribeTopicAsync(name, cancellation);
         var logs = new TopicLogs(call.Admin.WithKnownLeaders([topic]), topic, call.CreateDecoder(topic.Name, topic.Id), cancellation);
         IReadOnlyList<PartitionDescription> wanted = string.IsNullOrEmpty(call.Query("partition"))
             ? topic.Partitions

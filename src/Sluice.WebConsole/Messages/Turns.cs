@@ -9,14 +9,16 @@ internal sealed class Turns(int count)
 
     private readonly Channel<bool> _taken = Channel.CreateBounded<bool>(count);
 
-    public async Task<T> RunAsync<T>(Call call, string topic, Func<TopicLogs, Task<T>> work)
+    /// <summary>Waits for a turn, and describes the topic unless the caller has a <paramref name="recent"/> description.</summary>
+    public async Task<T> RunAsync<T>(Call call, string topic, Func<TopicLogs, Task<T>> work, TopicDescription? recent = null)
     {
         await _taken.Writer.WriteAsync(true, call.Cancellation);
         try
         {
             using var deadline = new CancellationTokenSource(Limit, call.Time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(call.Cancellation, deadline.Token);
-            return await work(await TopicLogs.OpenAsync(call, topic, either.Token));
+            TopicDescription description = recent ?? await call.Admin.DescribeTopicAsync(topic, either.Token);
+            return await work(TopicLogs.Open(call, description, either.Token));
         }
         catch (OperationCanceledException) when (!call.Cancellation.IsCancellationRequested)
         {

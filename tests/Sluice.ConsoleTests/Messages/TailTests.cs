@@ -64,6 +64,25 @@ public sealed class TailTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_tail_finds_a_partition_that_was_added_after_a_sample()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("t"));
+        string? after = (await console.ReadPageAsync()).Position;
+        await console.WriteAsync(Numbers(1000));
+        using TestSocket tail = await console.SubscribeAsync("tail", new { topic = "t", after });
+        Assert.InRange((await tail.ReadPageAsync()).Remaining, 980, 999);
+
+        await console.Kafka.Admin.CreatePartitionsAsync("t", 2);
+        await console.WriteAsync([Make("new", partition: 1)]);
+
+        MessagePage page;
+        do page = await tail.ReadPageAsync();
+        while (page.Messages.Count == 0);
+        Assert.Equal("new", page.Messages.JoinValues());
+    }
+
+    [Fact]
     public async Task A_resumed_tail_counts_what_was_deleted_during_the_pause()
     {
         await using TestConsole console = await StartAsync();

@@ -1,6 +1,7 @@
 import type { Locator, Page } from "@playwright/test";
 import { readFile, writeFile } from "node:fs/promises";
 import { decode, indentJson } from "../src/messages/decode";
+import { findHistogramPauseMs } from "../src/messages/histogramPace";
 import { expect, tabTo, test } from "./harness";
 
 const rows = (page: Page) => page.locator("table.messages [data-row]");
@@ -12,6 +13,12 @@ test("decoding loses nothing", () => {
   expect(decode({ ...field("61c3", 3), isText: true })).toEqual({ text: "a", format: "text" });
   expect(decode(field("61c3")).format).toBe("hex");
   expect(indentJson('{"a":9007199254740993, "a":"\\", {","b":[]}')).toBe('{\n  "a": 9007199254740993,\n  "a": "\\", {",\n  "b": []\n}');
+});
+
+test("beside a live tail, the histogram of a large topic is loaded less often than that of a small one", () => {
+  expect(findHistogramPauseMs({ counts: [] })).toBe(30_000);
+  expect(findHistogramPauseMs({ counts: [5000, 4999] })).toBe(30_000);
+  expect(findHistogramPauseMs({ counts: [5000, 5000] })).toBe(120_000);
 });
 
 test("messages are paged, searched, and reached through the histogram", async ({ page, node, inspect }, info) => {

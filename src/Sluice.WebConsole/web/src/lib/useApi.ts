@@ -28,8 +28,9 @@ function findPauseMs(data: unknown) {
 /**
  * Loads a path of the API, and keeps it fresh while the tab is visible. A null path loads nothing.
  * Without `refreshMs`, the path is loaded as often as the node has news. `refreshMs` 0 loads once.
+ * `findRefreshMs` may choose another pause after each response. It must be the same function in each render.
  */
-export function useApi<T>(path: string | null, query?: Query, refreshMs?: number): Resource<T> {
+export function useApi<T>(path: string | null, query?: Query, refreshMs?: number, findRefreshMs?: (data: T) => number): Resource<T> {
   const url = path === null ? null : href(path, query);
   const [last, setLast] = useState<{ path?: string | null; url?: string; data?: T; error?: ApiError }>({});
   const changeCount = changes.use();
@@ -45,7 +46,7 @@ export function useApi<T>(path: string | null, query?: Query, refreshMs?: number
       timer = window.setTimeout(() => (document.hidden || !preferences.get().refresh ? schedule(usualPauseMs) : load()), delayMs);
     };
     const onLoaded = (data: T) => {
-      pauseMs = refreshMs ?? findPauseMs(data);
+      pauseMs = findRefreshMs?.(data) ?? refreshMs ?? findPauseMs(data);
       setLast({ path, url, data });
     };
     const onFailed = (error: ApiError) => {
@@ -63,7 +64,7 @@ export function useApi<T>(path: string | null, query?: Query, refreshMs?: number
       abort.abort();
       clearTimeout(timer);
     };
-  }, [path, url, refreshMs, changeCount]);
+  }, [path, url, refreshMs, findRefreshMs, changeCount]);
 
   return {
     data: last.path === path ? last.data : undefined,

@@ -1,6 +1,7 @@
 import { useState, type KeyboardEvent } from "react";
 import { format, setParams, useApi } from "../lib";
 import type { Filter } from "./Filters";
+import { findHistogramPauseMs, histogramPace } from "./histogramPace";
 import { topicApi } from "./message";
 import type { Order, Spans } from "./types";
 
@@ -14,7 +15,8 @@ interface Props {
 /** Shows messages over time. A jump only sets where the list begins; the bars keep their times unless the range has its other end too. */
 export function Histogram({ topic, filter: { partition, since, until }, order, isLive }: Props) {
   const range = order === "oldest" ? { since: until && since, until } : { since, until: since && until };
-  const { data, error } = useApi<Spans>(topicApi(topic, "histogram"), { partition, ...range }, isLive ? 30_000 : 0);
+  const refreshMs = isLive ? histogramPace.usualMs : 0;
+  const { data, error } = useApi<Spans>(topicApi(topic, "histogram"), { partition, ...range }, refreshMs, findHistogramPauseMs);
   const [pointed, setPointed] = useState<number>();
   if (error) return error.status >= 500 && <p className="muted">The histogram is missing. {error.message}</p>;
   if (!data) return <div className="card histogram" />;
