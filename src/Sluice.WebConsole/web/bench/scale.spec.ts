@@ -3,7 +3,7 @@ import { expect, test, type Page, type TestInfo } from "@playwright/test";
 import { writeFileSync } from "node:fs";
 import { SluiceNode } from "../tests/SluiceNode";
 import { timePage } from "./pages";
-import { compareProducing } from "./producing";
+import { compareFullLoad, compareSteadyLoad } from "./producing";
 
 const topicCounts = (process.env.SLUICE_SCALE_TOPICS ?? "1000,10000").split(",").map(Number);
 const rounds = Number(process.env.SLUICE_SCALE_ROUNDS ?? 5);
@@ -33,7 +33,8 @@ for (const topicCount of topicCounts) {
 
 async function measure(page: Page, info: TestInfo, topicCount: number) {
   const groupCount = Math.ceil(topicCount / topicsPerGroup);
-  const node = await SluiceNode.start({ "log.segment.delete.delay.ms": "0" });
+  const settings = { "log.segment.delete.delay.ms": "0" };
+  const [node, twin] = [await SluiceNode.start(settings), await SluiceNode.start(settings)];
   try {
     await fill(node, topicCount, info.outputPath("offsets.csv"));
     const overview = await node.api<{ freshness: { intervalMs: number } }>("GET", "overview");
@@ -52,9 +53,12 @@ async function measure(page: Page, info: TestInfo, topicCount: number) {
       )
       .toEqual([]);
 
-    await compareProducing(node, page, rounds);
+    await compareFullLoad(node, page, rounds);
+
+    await fill(twin, topicCount, info.outputPath("offsets.csv"));
+    await compareSteadyLoad([node, twin], page, rounds);
   } finally {
-    await node.stop();
+    await Promise.all([node.stop(), twin.stop()]);
   }
 }
 
