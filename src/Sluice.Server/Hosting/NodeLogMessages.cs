@@ -4,7 +4,7 @@ using Sluice.Server.Settings;
 
 namespace Sluice.Server.Hosting;
 
-/// <summary>What is logged about the life of a node and its log directories: events 10 to 19, and 465.</summary>
+/// <summary>What is logged about the life of a node and its log directories: events 10 to 19, and 470.</summary>
 internal static partial class NodeLogMessages
 {
     public static void NodeStarting(this ILogger log, int nodeId, string clusterId, string directories) =>
@@ -43,7 +43,7 @@ internal static partial class NodeLogMessages
     [LoggerMessage(19, LogLevel.Warning, "These settings have no effect in this version of Sluice: {Names}.")]
     public static partial void SettingsWithoutEffect(this ILogger log, string names);
 
-    [LoggerMessage(465, LogLevel.Warning, "The disk was too full for the node to start, so the records in {Folder} were removed early. "
+    [LoggerMessage(470, LogLevel.Warning, "The disk was too full for the node to start, so the records in {Folder} were removed early. "
         + "That folder belongs to a deleted or moved partition, which can no longer be restored from it. Free more space on this disk.")]
     public static partial void RecordsDeletedForSpace(this ILogger log, string folder);
 }

@@ -84,7 +84,8 @@ internal sealed class MetadataLog : IDisposable
 
             // The check may miss intact batches behind the corruption. The recovery keeps those batches, and they must not be deleted.
             bool isRedundant = isCorruptBeforeSnapshot && log.LogEndOffset <= latest.Offset;
-            if (endsEarly || isRedundant || IsHalfReplaced(log, latest.Offset))
+            bool isHalfReplaced = IsHalfReplaced(log, latest.Offset);
+            if (endsEarly || isRedundant || isHalfReplaced)
             {
                 _ = snapshots.Read(latest); // throws if the snapshot is damaged, while the log is still there
                 log.TruncateFullyAndStartAt(latest.Offset, nowMs);
@@ -94,7 +95,11 @@ internal sealed class MetadataLog : IDisposable
 
             // The folder may be new, and has no record yet. A power cut must not take it, because it will have the vote of this node.
             directory.Disk.SyncDirectory(directory.Path);
-            var opened = new MetadataLog(log, snapshots, buffers) { ChecksEpochs = evidence.CanBeFetched, WasCorrupt = isRedundant };
+            var opened = new MetadataLog(log, snapshots, buffers)
+            {
+                ChecksEpochs = evidence.CanBeFetched,
+                WasCorrupt = isRedundant && !isHalfReplaced, // an interrupted replacement leaves a gap that is no corruption
+            };
             opened.Flush();
             return opened;
         }

@@ -30,7 +30,7 @@ internal static class LeftBehindSpace
             if (disk.Space(directory).UsableBytes >= BytesForStart) return;
             foreach ((string path, PartitionDirectoryKind kind) in partitions)
             {
-                if (kind == PartitionDirectoryKind.Deleted && DeleteSegments(disk, path)) onRecordsDeleted?.Invoke(path);
+                if (kind == PartitionDirectoryKind.Deleted) DeleteSegments(disk, path, onRecordsDeleted);
                 FreeUnused(disk, path);
             }
         }
@@ -51,21 +51,16 @@ internal static class LeftBehindSpace
         return partitions;
     }
 
-    /// <summary>
-    /// Deletes the log files of a deleted partition, and returns true if there were any. The other files stay, because the start needs
-    /// to know which topic the partition belonged to.
-    /// </summary>
-    private static bool DeleteSegments(IDisk disk, string partition)
+    /// <summary>The other files of a deleted partition stay, because the start needs to know which topic it belonged to.</summary>
+    private static void DeleteSegments(IDisk disk, string partition, Action<string>? onRecordsDeleted)
     {
-        bool hasDeleted = false;
-        foreach (DiskEntry entry in disk.List(partition))
-        {
-            if (entry.IsDirectory || !SegmentFiles.TryParseOffset(entry.Name, out _)) continue;
-            if (!entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal)) continue;
-            disk.DeleteFile($"{partition}/{entry.Name}");
-            hasDeleted = true;
-        }
-        return hasDeleted;
+        DiskEntry[] segments =
+        [
+            .. disk.List(partition).Where(static entry => !entry.IsDirectory && SegmentFiles.TryParseOffset(entry.Name, out _)
+                && entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal)),
+        ];
+        if (segments.Length > 0) onRecordsDeleted?.Invoke(partition);
+        foreach (DiskEntry segment in segments) disk.DeleteFile($"{partition}/{segment.Name}");
     }
 
     private static void FreeUnused(IDisk disk, string partition)
