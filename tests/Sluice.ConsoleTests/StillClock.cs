@@ -8,6 +8,9 @@ internal sealed class StillClock : TimeProvider
     /// <summary>Lets the short timers fire after all, with which the console pauses between two attempts.</summary>
     public bool RunsPauses { get; init; }
 
+    /// <summary>With <see cref="RunsPauses"/>, the timers that are shorter than this fire.</summary>
+    public TimeSpan PauseLimit { get; init; } = TimeSpan.FromSeconds(2);
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override DateTimeOffset GetUtcNow() => Now;
@@ -15,5 +18,5 @@ internal sealed class StillClock : TimeProvider
     public override long GetTimestamp() => Now.UtcTicks;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-        base.CreateTimer(callback, state, RunsPauses && dueTime.TotalSeconds < 2 ? dueTime : Timeout.InfiniteTimeSpan, period);
+        base.CreateTimer(callback, state, RunsPauses && dueTime < PauseLimit ? dueTime : Timeout.InfiniteTimeSpan, period);
 }

@@ -114,7 +114,7 @@ internal static class BalanceApi
         foreach (TrackedMove move in progress.Moves) targets[move.Partition] = move.Move.To;
         call.Audit(string.Join("; ", targets.Select(static target => $"{target.Key} to {string.Join(',', target.Value!)}")));
         var results = await call.Admin.AlterPartitionReassignmentsAsync(targets, cancellationToken: call.Cancellation);
-        call.Watch.OnChanged();
+        call.Watch.EndRoutinePause();
         foreach (var result in results) result.EnsureSuccess();
     }
 }

@@ -19,13 +19,13 @@ internal sealed class Tails(Turns turns)
     private const int MessagesPerSample = 20;
     private const double SamplesPerSecond = 0.5;
 
-    /// <summary>A sample leaves out most messages anyway, so it may miss a new partition for some seconds, which saves a request.</summary>
-    private const int SamplesPerDescription = 5;
-
     // All tails share these rates.
     private const double SharedBytesPerSecond = 4 << 20;
     private const double SharedLooksPerSecond = 16;
     private const double SharedPartitionsPerSecond = 4000;
+
+    /// <summary>Samples reuse the topic's description for this long, so a new partition may appear some seconds late.</summary>
+    private static readonly TimeSpan DescriptionLifetime = TimeSpan.FromSeconds(10);
 
     private readonly Slots _running = new(MaxTails);
 
@@ -64,9 +64,11 @@ internal sealed class Tails(Turns turns)
         IReadOnlyList<string>? notes = null;
         TimeSpan rest = TimeSpan.Zero;
         TopicDescription? recent = null;
-        int samplesInRow = 0;
+        long describedAt = 0;
         while (true)
         {
+            if (recent is null || call.Time.GetElapsedTime(describedAt) >= DescriptionLifetime)
+                (recent, describedAt) = (null, call.Time.GetTimestamp());
             Look look;
             try
             {
@@ -81,8 +83,7 @@ internal sealed class Tails(Turns turns)
             if (page.Position != position || notes?.SequenceEqual(page.Notes) != true)
                 await feed.SendAsync(page, MessagesJson.Default.MessagePage);
             (position, notes) = (page.Position, page.Notes);
-            samplesInRow = look.IsSample ? samplesInRow + 1 : 0;
-            recent = samplesInRow % SamplesPerDescription == 0 ? null : look.Topic;
+            recent = look.IsSample ? look.Topic : null;
             rest = FindRest(page.Messages.Count, page.ReadBytes, look.Partitions, _running.Taken, look.IsSample);
             await Task.Delay(rest, call.Time, call.Cancellation);
         }

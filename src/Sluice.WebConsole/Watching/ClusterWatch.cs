@@ -23,6 +23,7 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
     private bool _isOutdated = true;
     private bool _isQueued; // true while the last refresh has not begun
     private bool _isDisposed;
+    private bool _skipsRoutinePause; // until the next refresh begins
     private long _refreshed; // as a timestamp
     private ITimer? _timer;
 
@@ -38,6 +39,8 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
     /// <summary>The last snapshot, however old it is.</summary>
     public ClusterSnapshot Latest => _snapshot;
 
+    private long PauseMs => _skipsRoutinePause ? _snapshot.NecessaryPauseMs : _snapshot.Freshness.IntervalMs;
+
     /// <summary>Only the first call, and those after a change, wait for the cluster for more than a moment.</summary>
     public async ValueTask<ClusterSnapshot> GetAsync(CancellationToken cancellationToken)
     {
@@ -46,7 +49,7 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
         {
             if (_isOutdated) _needed = QueueRefresh();
             _isOutdated = false;
-            long pauseMs = Math.Max(RefreshPause.ShortestMs, _snapshot.Freshness.IntervalMs);
+            long pauseMs = Math.Max(RefreshPause.ShortestMs, PauseMs);
             bool isDue = _refresh.IsCompleted && time.GetElapsedTime(_refreshed).TotalMilliseconds >= pauseMs - ToleranceMs;
             Task due = isDue ? QueueRefresh() : _needed;
 
@@ -67,7 +70,7 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
         {
             if (_isOutdated || !_refresh.IsCompleted || !ReferenceEquals(snapshot, _snapshot)) return snapshot.Freshness;
             long elapsedMs = (long)time.GetElapsedTime(_refreshed).TotalMilliseconds;
-            return snapshot.Freshness with { NextSnapshotInMs = Math.Max(0, snapshot.Freshness.IntervalMs - elapsedMs) };
+            return snapshot.Freshness with { NextSnapshotInMs = Math.Max(0, PauseMs - elapsedMs) };
         }
     }
 
@@ -75,6 +78,14 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
     public void OnChanged()
     {
         lock (_lock) _isOutdated = true;
+    }
+
+    /// <summary>
+    /// Makes the next refresh come as soon as the CPU budget allows. Unlike <see cref="OnChanged"/>, this suits a series of changes.
+    /// </summary>
+    public void EndRoutinePause()
+    {
+        lock (_lock) _skipsRoutinePause = true;
     }
 
     /// <summary>Waits, for some seconds at most, until a snapshot has a change. Brokers hear of it a moment after the controller.</summary>
@@ -120,7 +131,7 @@ internal sealed partial class ClusterWatch(KafkaClient kafka, TimeProvider time,
     private async Task RefreshAsync(Task running)
     {
         await running.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        lock (_lock) _isQueued = false;
+        lock (_lock) (_isQueued, _skipsRoutinePause) = (false, false);
         ClusterSnapshot before = _snapshot;
         try
         {

@@ -65,21 +65,32 @@ public sealed class TailTests
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task A_tail_finds_a_partition_that_was_added_after_a_sample()
+    public async Task Samples_need_no_high_watermarks_and_share_a_description_of_the_topic_for_ten_seconds()
     {
-        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("t"));
+        var clock = new StillClock { RunsPauses = true, PauseLimit = TimeSpan.FromSeconds(2.5) };
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("t"), options => options.Time = clock);
         string? after = (await console.ReadPageAsync()).Position;
         await console.WriteAsync(Numbers(1000));
-        using TestSocket tail = await console.SubscribeAsync("tail", new { topic = "t", after });
-        Assert.InRange((await tail.ReadPageAsync()).Remaining, 980, 999);
+        ApiKey[] keys = [ApiKey.DescribeTopicPartitions, ApiKey.ListOffsets, ApiKey.Fetch];
+        Dictionary<ApiKey, int> before = keys.ToDictionary(key => key, key => console.Cluster.Faults.Count(key));
 
-        await console.Kafka.Admin.CreatePartitionsAsync("t", 2);
-        await console.WriteAsync([Make("new", partition: 1)]);
+        // Without credit, the tail stops after each look, so the test can write the next flood meanwhile.
+        using TestSocket tail = await console.SubscribeAsync("tail", new { topic = "t", after }, credit: 0);
+        await Until.TrueAsync(() => Count(ApiKey.Fetch) > 0);
+        Assert.Equal((1, 1), (Count(ApiKey.DescribeTopicPartitions), Count(ApiKey.ListOffsets)));
 
-        MessagePage page;
-        do page = await tail.ReadPageAsync();
-        while (page.Messages.Count == 0);
-        Assert.Equal("new", page.Messages.JoinValues());
+        await console.WriteAsync(Numbers(4000));
+        await tail.SendAsync(new { type = "credit", id = 1, credit = 1 });
+        await Until.TrueAsync(() => Count(ApiKey.ListOffsets) == 2);
+        Assert.Equal(1, Count(ApiKey.DescribeTopicPartitions));
+
+        clock.Now += TimeSpan.FromSeconds(10);
+        await console.WriteAsync(Numbers(4000));
+        await tail.SendAsync(new { type = "credit", id = 1, credit = 1 });
+        await Until.TrueAsync(() => Count(ApiKey.ListOffsets) > 2);
+        Assert.InRange(Count(ApiKey.DescribeTopicPartitions), 2, int.MaxValue);
+
+        int Count(ApiKey key) => console.Cluster.Faults.Count(key) - before[key];
     }
 
     [Fact]

@@ -46,6 +46,24 @@ public sealed class ClusterWatchTests
     }
 
     [Fact]
+    public async Task A_series_of_changes_ends_the_routine_pause_but_not_the_necessary_one()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders", 50), Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        TopicPartitionOffset[] offsets = [.. Enumerable.Range(0, 50).Select(static id => new TopicPartitionOffset("orders", id, 0))];
+        for (int group = 0; group < 20; group++) await kafka.Admin.AlterGroupOffsetsAsync($"{group}", offsets, Token);
+        await using var watch = new ClusterWatch(kafka, new StillClock(), NullLogger.Instance);
+        await watch.GetAsync(Token);
+        watch.OnChanged();
+        ClusterSnapshot snapshot = await watch.GetAsync(Token);
+        Assert.InRange(watch.DescribeFreshness(snapshot).NextSnapshotInMs, 5000, 30_000);
+
+        watch.EndRoutinePause();
+
+        Assert.Equal(2000, watch.DescribeFreshness(snapshot).NextSnapshotInMs);
+    }
+
+    [Fact]
     public async Task Rates_and_lags_follow_the_offsets()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);
