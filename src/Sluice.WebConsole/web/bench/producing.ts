@@ -4,60 +4,69 @@ import { histogramPace } from "../src/messages/histogramPace";
 import type { SluiceNode } from "../tests/SluiceNode";
 import { median } from "./pages";
 
-// A steady run lasts as long as the slowest poll's pause. A shorter run would pay too much for that poll, or nothing.
-const steadyLoad = ["--rate", "50000", "--duration", `${histogramPace.slowMs / 1000}s`];
-const fullLoad = ["--duration", "2s", "--count", "10000000"];
-const figures = ["cpuNsPerRecord", "percentOfCore", "recordsPerSecond", "p99Ms"] as const;
+const steadyRate = ["--rate", "50000"];
 const highestRatio = 1.1;
 
-type Figure = (typeof figures)[number];
+type Figure = "cpuNsPerRecord" | "percentOfCore" | "recordsPerSecond" | "p99Ms";
 type Run = Record<Figure, number>;
 type Round = { alone: Run; watched: Run };
 
 /**
- * Produces at a steady rate to two equal nodes at once, of which one is watched. The nodes swap roles in each round. From one minute to
- * the next, a node's CPU time varies by more than the console costs, but two nodes that run together vary together.
+ * Checks a watcher's CPU cost. From one minute to the next, a node's CPU time varies by more than the console costs, but two nodes that run
+ * together vary together. So two equal nodes get the same load at once, and one is watched. They swap roles in each pair of rounds.
  */
-export async function compareSteadyLoad(nodes: [SluiceNode, SluiceNode], page: Page, roundCount: number) {
+export async function compareCpuTime(nodes: [SluiceNode, SluiceNode], page: Page, pairs: number) {
+  // A round lasts as long as the slowest poll's pause. A shorter round would pay too much for that poll, or nothing.
+  const load = [...steadyRate, "--duration", `${histogramPace.slowMs / 1000}s`];
   const rounds: Round[] = [];
-  for (let round = 0; round < roundCount; round++) {
+  for (let round = 0; round < 2 * pairs; round++) {
     const [first, second] = round % 2 ? nodes.toReversed() : nodes;
-    const topic = `steady-${round}`;
-    const [alone, watched] = await Promise.all([measure(first, topic, steadyLoad), measure(second, topic, steadyLoad, page)]);
+    const [alone, watched] = await Promise.all([measure(first, `load-${round}`, load), measure(second, `load-${round}`, load, page)]);
     rounds.push({ alone, watched });
   }
-  report("50,000/s", rounds);
-  expect.soft(median(listRatios(rounds, "cpuNsPerRecord")), "CPU time with a watcher ÷ without").toBeLessThanOrEqual(highestRatio);
+  console.table([describe("50,000/s, two nodes", "percentOfCore", rounds)]);
+
+  // The geometric mean cancels any difference between the two nodes.
+  const ratio = listRatios(rounds, "cpuNsPerRecord").reduce((product, factor) => product * factor) ** (1 / rounds.length);
+  console.log(`With a watcher, a node needs ${ratio.toFixed(3)} times as much CPU time.`);
+  expect.soft(ratio, "CPU time with a watcher ÷ without").toBeLessThanOrEqual(highestRatio);
 }
 
-/** Produces at full speed, which needs all cores, so the runs with and without a watcher take turns. */
-export async function compareFullLoad(node: SluiceNode, page: Page, roundCount: number) {
-  const rounds: Round[] = [];
-  for (let round = 0; round < roundCount; round++) {
-    const runAlone = () => measure(node, `full-${round}`, fullLoad);
-    const runWatched = () => measure(node, `full-${round}-watched`, fullLoad, page);
-    rounds.push(
-      round % 2 ? { watched: await runWatched(), alone: await runAlone() } : { alone: await runAlone(), watched: await runWatched() },
-    );
+/**
+ * Checks what a watcher does to producers. Two nodes would slow each other's producers, so the runs take turns on one node.
+ * It fails if every watched run is a tenth worse than every other one.
+ */
+export async function compareProducers(node: SluiceNode, page: Page, roundCount: number) {
+  const loads: { name: string; flags: string[]; figures: Figure[] }[] = [
+    { name: "50,000/s", flags: [...steadyRate, "--duration", "10s"], figures: ["recordsPerSecond", "p99Ms"] },
+    { name: "full speed", flags: ["--duration", "2s", "--count", "10000000"], figures: ["cpuNsPerRecord", "recordsPerSecond", "p99Ms"] },
+  ];
+  let topics = 0;
+  for (const { name, flags, figures } of loads) {
+    const run = (watcher?: Page) => measure(node, `load-${topics++}`, flags, watcher);
+    const rounds: Round[] = [];
+    for (let round = 0; round < roundCount; round++)
+      rounds.push(round % 2 ? { watched: await run(page), alone: await run() } : { alone: await run(), watched: await run(page) });
+    console.table(figures.map(figure => describe(name, figure, rounds)));
+    for (const figure of rounds.length >= 3 ? figures : []) {
+      const [alone, watched] = listValues(rounds, figure);
+      const [lower, higher] = figure === "recordsPerSecond" ? [watched, alone] : [alone, watched];
+      expect.soft(Math.min(...higher) / Math.max(...lower), `${figure} at ${name}`).toBeLessThan(highestRatio);
+    }
   }
-  report("full speed", rounds);
 }
 
-/** Prints the figures. It fails if every watched run is a tenth worse than every other one. */
-function report(load: string, rounds: Round[]) {
-  const write = (values: number[]) => `${median(values)} (${Math.min(...values)}–${Math.max(...values)})`;
-  const rows = figures.map(figure => {
-    const [alone, watched] = [rounds.map(round => round.alone[figure]), rounds.map(round => round.watched[figure])];
-    const [lower, higher] = figure === "recordsPerSecond" ? [watched, alone] : [alone, watched];
-    if (rounds.length >= 3 && figure !== "percentOfCore")
-      expect.soft(Math.min(...higher) / Math.max(...lower), `${figure} at ${load}`).toBeLessThan(highestRatio);
-    const ratio = write(listRatios(rounds, figure).map(exact => Number(exact.toFixed(3))));
-    return { load, figure, alone: write(alone), watched: write(watched), ratio };
-  });
-  console.table(rows);
-}
-
+const listValues = (rounds: Round[], figure: Figure) => [
+  rounds.map(({ alone }) => alone[figure]),
+  rounds.map(({ watched }) => watched[figure]),
+];
 const listRatios = (rounds: Round[], figure: Figure) => rounds.map(({ alone, watched }) => watched[figure] / alone[figure]);
+
+function describe(load: string, figure: Figure, rounds: Round[]) {
+  const write = (values: number[]) => `${median(values)} (${Math.min(...values)}–${Math.max(...values)})`;
+  const [alone, watched] = listValues(rounds, figure).map(write);
+  return { load, figure, alone, watched, ratio: write(listRatios(rounds, figure).map(ratio => Number(ratio.toFixed(3)))) };
+}
 
 /** Produces to a new topic. With a page, the tabs are opened as the load begins, so that even a short run meets all their polls. */
 async function measure(node: SluiceNode, topic: string, load: string[], page?: Page): Promise<Run> {

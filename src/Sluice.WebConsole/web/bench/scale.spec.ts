@@ -3,12 +3,13 @@ import { expect, test, type Page, type TestInfo } from "@playwright/test";
 import { writeFileSync } from "node:fs";
 import { SluiceNode } from "../tests/SluiceNode";
 import { timePage } from "./pages";
-import { compareFullLoad, compareSteadyLoad } from "./producing";
+import { compareCpuTime, compareProducers } from "./producing";
 
 const topicCounts = (process.env.SLUICE_SCALE_TOPICS ?? "1000,10000").split(",").map(Number);
 const rounds = Number(process.env.SLUICE_SCALE_ROUNDS ?? 5);
 const topicsPerGroup = 10;
 const limitMs = 200;
+const settings = { "log.segment.delete.delay.ms": "0" };
 
 const paths = [
   "/",
@@ -29,12 +30,21 @@ const paths = [
 
 for (const topicCount of topicCounts) {
   test(`the console is quick and harmless with ${topicCount} topics`, ({ page }, info) => measure(page, info, topicCount));
+
+  test(`an open console costs little CPU time with ${topicCount} topics`, async ({ page }, info) => {
+    const nodes: [SluiceNode, SluiceNode] = [await SluiceNode.start(settings), await SluiceNode.start(settings)];
+    try {
+      await Promise.all(nodes.map((node, index) => fill(node, topicCount, info.outputPath(`offsets-${index}.csv`))));
+      await compareCpuTime(nodes, page, Math.max(1, Math.floor(rounds / 2)));
+    } finally {
+      await Promise.all(nodes.map(node => node.stop()));
+    }
+  });
 }
 
 async function measure(page: Page, info: TestInfo, topicCount: number) {
   const groupCount = Math.ceil(topicCount / topicsPerGroup);
-  const settings = { "log.segment.delete.delay.ms": "0" };
-  const [node, twin] = [await SluiceNode.start(settings), await SluiceNode.start(settings)];
+  const node = await SluiceNode.start(settings);
   try {
     await fill(node, topicCount, info.outputPath("offsets.csv"));
     const overview = await node.api<{ freshness: { intervalMs: number } }>("GET", "overview");
@@ -53,12 +63,9 @@ async function measure(page: Page, info: TestInfo, topicCount: number) {
       )
       .toEqual([]);
 
-    await compareFullLoad(node, page, rounds);
-
-    await fill(twin, topicCount, info.outputPath("offsets.csv"));
-    await compareSteadyLoad([node, twin], page, rounds);
+    await compareProducers(node, page, rounds);
   } finally {
-    await Promise.all([node.stop(), twin.stop()]);
+    await node.stop();
   }
 }
 
