@@ -15,7 +15,7 @@ internal sealed class MirrorCommand : FriendlyCommand
     private readonly Option<string> _toConfig = Define<string>("--to-config", "Client properties for the target.", "FILE");
     private readonly Option<string> _topics = Define<string>("--topics", "Copies only the topics whose whole name matches.", "REGEX");
     private readonly Option<string> _notTopics = Define<string>("--exclude-topics", "Leaves these topics out.", "REGEX");
-    private readonly Option<string> _groups = Define<string>("--groups", "Copies only the positions of these groups.", "REGEX");
+    private readonly Option<string> _groups = Define<string>("--groups", "Copies only the offsets of these groups.", "REGEX");
     private readonly Option<string> _notGroups = Define<string>("--exclude-groups", "Leaves these groups out.", "REGEX");
     private readonly Option<bool> _noConfigs = Define<bool>("--no-configs", "Copies no settings, except that new topics stay compacted.");
     private readonly Option<bool> _noAcls = Define<bool>("--no-acls", "Copies no ACLs.");
@@ -38,7 +38,7 @@ internal sealed class MirrorCommand : FriendlyCommand
     private readonly MirrorRegistryFlags _registries = new();
 
     public MirrorCommand()
-        : base("mirror", "Copies topics, settings, ACLs and group positions to another cluster.", SharedFlags.Output | SharedFlags.DryRun)
+        : base("mirror", "Copies topics, settings, ACLs and group offsets to another cluster.", SharedFlags.Output | SharedFlags.DryRun)
     {
         _from.Required = _to.Required = true;
         foreach (Option option in (Option[])[_from, _to, _fromConfig, _toConfig, _topics, _notTopics, _groups, _notGroups]) Add(option);

@@ -20,14 +20,14 @@ internal sealed class AcceptLossCommand : FriendlyCommand
     };
 
     public AcceptLossCommand()
-        : base("accept-loss", "Gives up damaged records that no running broker has, so that consumers get past them.", Flags)
+        : base("accept-loss", "Gives up corrupt records that no running broker can repair, so that consumers can continue.", Flags)
     {
         Add(_topic);
         Add(_partition);
         Remarks = "Their offsets become a gap, as after compaction. First start all brokers that have a replica: one may have the records.";
         Examples =
         [
-            new("See what is damaged", "sluice cluster accept-loss orders --partition 0 --dry-run"),
+            new("See which records are corrupt", "sluice cluster accept-loss orders --partition 0 --dry-run"),
             new("Give it up", "sluice cluster accept-loss orders --partition 0"),
         ];
     }

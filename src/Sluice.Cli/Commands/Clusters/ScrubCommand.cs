@@ -18,12 +18,12 @@ internal sealed class ScrubCommand : FriendlyCommand
     private readonly Option<string?> _topic = new("--topic") { HelpName = "TOPIC", Description = "Only this topic." };
 
     public ScrubCommand()
-        : base("scrub", "Lets the brokers check all their records now, and repair damaged ones.", SharedFlags.Cluster | SharedFlags.Output)
+        : base("scrub", "Makes the brokers verify all their records, and repair corrupt ones.", SharedFlags.Cluster | SharedFlags.Output)
     {
         Add(_brokers);
         Add(_topic);
         Remarks = "Each broker reads at most sluice.log.scrub.max.bytes.per.second. Ctrl-C ends the scrub, and not the repairs. "
-            + "The exit code is 0 only if everything was checked and no damage remains.";
+            + "The exit code is 0 only if everything was checked and no corruption remains.";
         Examples =
         [
             new("Check the whole cluster", "sluice cluster scrub"),

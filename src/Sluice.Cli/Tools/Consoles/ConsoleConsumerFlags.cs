@@ -43,7 +43,7 @@ internal static class ConsoleConsumerFlags
         new("offset", "OFFSET", "Where to begin in the partition: a number, earliest or latest.") { Default = "latest" },
         new("isolation-level", "LEVEL", "read_committed leaves out open and aborted transactions.") { Default = "read_uncommitted" },
         .. Printing,
-        new("skip-message-on-error", "Goes on after a record that can't be formatted."),
+        new("skip-message-on-error", "Continues after a record that can't be formatted."),
         .. Property.Both,
         .. Config.Both,
     ];

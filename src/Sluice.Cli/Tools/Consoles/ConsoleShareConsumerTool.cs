@@ -22,7 +22,7 @@ internal static class ConsoleShareConsumerTool
             new("release", "Gives the printed records back to the group, instead of accepting them."),
             new("reject", "Rejects the printed records, instead of accepting them."),
             .. ConsoleConsumerFlags.Printing,
-            new("reject-message-on-error", "Rejects a record that can't be formatted, and goes on."),
+            new("reject-message-on-error", "Rejects a record that can't be formatted, and continues."),
             .. ConsoleConsumerFlags.Property.Both,
             .. Config.Both,
         ],

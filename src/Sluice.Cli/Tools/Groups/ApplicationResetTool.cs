@@ -20,7 +20,7 @@ internal static class ApplicationResetTool
             new("intermediate-topics", "LIST", "Deprecated. Topics that are both written and read. Their records are skipped."),
             new("internal-topics", "LIST", "Deletes only these internal topics. Use it if another application's id begins with this one."),
             .. GroupFlags.DescribeResets().Where(static flag => flag.Name is not ("to-current" or "dry-run" or "execute" or "export")),
-            new("force", "Removes members that have stopped, but whose sessions go on. Streams groups don't allow that."),
+            new("force", "Removes stopped members whose sessions have not expired yet. Streams groups don't allow that."),
             new("dry-run", "Shows the new offsets and the topics to delete, and changes nothing."),
         ],
         Examples = ["kafka-streams-application-reset --application-id counter --input-topics words --dry-run"],

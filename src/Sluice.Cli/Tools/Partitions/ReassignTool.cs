@@ -45,7 +45,7 @@ internal static class ReassignTool
             new("additional", "Lets --execute begin while other moves are under way. It can also change a throttle."),
             new("throttle", "BYTES", "The most bytes per second that a broker sends and receives for the moves.") { Default = "-1" },
             new(DirectoryThrottle, "BYTES", "The most bytes per second that a broker copies between its directories.") { Default = "-1" },
-            new(SameFactor, "Refuses to give a partition more or fewer replicas than it has."),
+            new(SameFactor, "Rejects a reassignment that changes a partition's replication factor."),
             new(KeepThrottles, "Lets --verify and --cancel leave the throttles as they are."),
             new("timeout", "MS", "How long to wait until a move between log directories can begin.") { Default = "10000" },
         ],
