@@ -52,7 +52,8 @@ public sealed class ClusterWatchTests
         await using KafkaClient kafka = cluster.CreateClient();
         TopicPartitionOffset[] offsets = [.. Enumerable.Range(0, 50).Select(static id => new TopicPartitionOffset("orders", id, 0))];
         for (int group = 0; group < 20; group++) await kafka.Admin.AlterGroupOffsetsAsync($"{group}", offsets, Token);
-        await using var watch = new ClusterWatch(kafka, new StillClock(), NullLogger.Instance);
+        var clock = new StillClock();
+        await using var watch = new ClusterWatch(kafka, clock, NullLogger.Instance);
         await watch.GetAsync(Token);
         watch.OnChanged();
         ClusterSnapshot snapshot = await watch.GetAsync(Token);
@@ -61,6 +62,10 @@ public sealed class ClusterWatchTests
         watch.EndRoutinePause();
 
         Assert.Equal(2000, watch.DescribeFreshness(snapshot).NextSnapshotInMs);
+        clock.Now += TimeSpan.FromSeconds(2);
+        ClusterSnapshot next = await watch.GetAsync(Token);
+        Assert.NotSame(snapshot, next);
+        Assert.InRange(watch.DescribeFreshness(next).NextSnapshotInMs, 5000, 30_000);
     }
 
     [Fact]

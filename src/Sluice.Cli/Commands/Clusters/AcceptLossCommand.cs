@@ -28,7 +28,7 @@ internal sealed class AcceptLossCommand : FriendlyCommand
         Examples =
         [
             new("See which records are corrupt", "sluice cluster accept-loss orders --partition 0 --dry-run"),
-            new("Give it up", "sluice cluster accept-loss orders --partition 0"),
+            new("Give them up", "sluice cluster accept-loss orders --partition 0"),
         ];
     }
 

@@ -13,7 +13,7 @@ type Round = { alone: Run; watched: Run };
 
 /**
  * Checks a watcher's CPU cost. From one minute to the next, a node's CPU time varies by more than the console costs, but two nodes that run
- * together vary together. So two equal nodes get the same load at once, and one is watched. They swap roles in each pair of rounds.
+ * together vary together. So two equal nodes get the same load at once, and one is watched. They swap roles after each round.
  */
 export async function compareCpuTime(nodes: [SluiceNode, SluiceNode], page: Page, pairs: number) {
   // A round lasts as long as the slowest poll's pause. A shorter round would pay too much for that poll, or nothing.
@@ -34,7 +34,7 @@ export async function compareCpuTime(nodes: [SluiceNode, SluiceNode], page: Page
 
 /**
  * Checks what a watcher does to producers. Two nodes would slow each other's producers, so the runs take turns on one node.
- * It fails if every watched run is a tenth worse than every other one.
+ * It fails if every watched run is a tenth worse than every unwatched run.
  */
 export async function compareProducers(node: SluiceNode, page: Page, roundCount: number) {
   const loads: { name: string; flags: string[]; figures: Figure[] }[] = [
