@@ -210,8 +210,10 @@ public sealed class DamagedMetadataLogTests
         Assert.NotNull(node.Image.Topics.Find("three"));
     }
 
-    [Fact]
-    public void Corruption_that_a_snapshot_covers_does_not_prevent_a_later_start()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Corruption_that_a_snapshot_covers_does_not_prevent_a_later_start(bool isInLastBatch)
     {
         (MemoryDisk disk, List<(long Position, long Offset)> batches) = Make(isClean: true);
         using MetadataFixture first = new MetadataFixture(disk, dynamicQuorum: false).Run();
@@ -219,7 +221,7 @@ public sealed class DamagedMetadataLogTests
         SnapshotFile.Write(disk, DiskPaths.ParentOf(Log)!, new StoredSnapshot(first.Driver.Node.Log.FlushedEnd, content), 0);
         first.Restart();
         MemoryDisk corrupt = disk.CrashImage(CrashPolicies.KeepAll);
-        corrupt.FlipBit(Log, batches[1].Position + 63, 1);
+        corrupt.FlipBit(Log, isInLastBatch ? corrupt.Find(Log)!.Value.Length - 1 : batches[1].Position + 63, 1);
         using MetadataFixture second = new MetadataFixture(corrupt, dynamicQuorum: false).Run();
         long grownEnd = second.Driver.Node.Log.FlushedOffset;
 
@@ -228,6 +230,23 @@ public sealed class DamagedMetadataLogTests
         Assert.InRange(second.Driver.Node.Log.EndOffset, grownEnd, long.MaxValue);
         Assert.NotNull(second.Run().Image.Topics.Find("three"));
         Assert.Single(second.Log.Lines, static line => line.Contains("was corrupt, so it was replaced", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_interrupted_installation_of_a_snapshot_is_finished_without_a_warning_about_corruption()
+    {
+        using MetadataFixture first = new MetadataFixture().RunWithBroker();
+        OffsetAndEpoch end = first.Driver.Node.Log.FlushedEnd;
+        OffsetAndEpoch snapshot = end with { Offset = end.Offset + 10 };
+        var content = new SnapshotContent(0, null, [.. ImageWriter.Write(first.Image)]);
+        MemoryDisk disk = first.Disk.CrashImage(CrashPolicies.KeepAll);
+        SnapshotFile.Write(disk, DiskPaths.ParentOf(Log)!, new StoredSnapshot(snapshot, content), 0);
+        disk.Open($"{DiskPaths.ParentOf(Log)}/{snapshot.Offset:D20}.log", DiskOpenMode.CreateNew).Dispose();
+
+        using MetadataFixture second = new MetadataFixture(disk, dynamicQuorum: false).Run();
+
+        Assert.False(disk.FileExists(Log));
+        Assert.DoesNotContain(second.Log.Lines, static line => line.Contains("corrupt", StringComparison.Ordinal));
     }
 
     [Fact]
