@@ -5,15 +5,16 @@ import type { SluiceNode } from "../tests/SluiceNode";
 import { median } from "./pages";
 
 const steadyRate = ["--rate", "50000"];
-const highestRatio = 1.1;
+export const highestRatio = 1.1;
 
 type Figure = "cpuNsPerRecord" | "percentOfCore" | "recordsPerSecond" | "p99Ms";
 type Run = Record<Figure, number>;
 type Round = { alone: Run; watched: Run };
 
 /**
- * Checks a watcher's CPU cost. From one minute to the next, a node's CPU time varies by more than the console costs, but two nodes that run
- * together vary together. So two equal nodes get the same load at once, and one is watched. They swap roles after each round.
+ * Returns a node's CPU time with a watcher, divided by its CPU time without one. From one minute to the next, a node's CPU time varies by
+ * more than the console costs, but two nodes that run together vary together. So two equal nodes get the same load at once, and one of
+ * them is watched. They swap roles after each round.
  */
 export async function compareCpuTime(nodes: [SluiceNode, SluiceNode], page: Page, pairs: number) {
   // A round lasts as long as the slowest poll's pause. A shorter round would pay too much for that poll, or nothing.
@@ -29,7 +30,7 @@ export async function compareCpuTime(nodes: [SluiceNode, SluiceNode], page: Page
   // The geometric mean cancels any difference between the two nodes.
   const ratio = listRatios(rounds, "cpuNsPerRecord").reduce((product, factor) => product * factor) ** (1 / rounds.length);
   console.log(`With a watcher, a node needs ${ratio.toFixed(3)} times as much CPU time.`);
-  expect.soft(ratio, "CPU time with a watcher ÷ without").toBeLessThanOrEqual(highestRatio);
+  return ratio;
 }
 
 /**
@@ -37,12 +38,10 @@ export async function compareCpuTime(nodes: [SluiceNode, SluiceNode], page: Page
  * It fails if every watched run is a tenth worse than every unwatched run.
  */
 export async function compareProducers(node: SluiceNode, page: Page, roundCount: number) {
-  const loads: { name: string; flags: string[]; figures: Figure[] }[] = [
-    { name: "50,000/s", flags: [...steadyRate, "--duration", "10s"], figures: ["recordsPerSecond", "p99Ms"] },
-    { name: "full speed", flags: ["--duration", "2s", "--count", "10000000"], figures: ["cpuNsPerRecord", "recordsPerSecond", "p99Ms"] },
-  ];
+  const loads = { "50,000/s": [...steadyRate, "--duration", "30s"], "full speed": ["--duration", "2s", "--count", "10000000"] };
+  const figures: Figure[] = ["cpuNsPerRecord", "recordsPerSecond", "p99Ms"];
   let topics = 0;
-  for (const { name, flags, figures } of loads) {
+  for (const [name, flags] of Object.entries(loads)) {
     const run = (watcher?: Page) => measure(node, `load-${topics++}`, flags, watcher);
     const rounds: Round[] = [];
     for (let round = 0; round < roundCount; round++)
