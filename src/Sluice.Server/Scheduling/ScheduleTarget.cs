@@ -17,8 +17,11 @@ internal sealed record ScheduleTarget(TopicPartition Partition, Uuid TopicId, in
     /// <summary>Larger batches would delay the other partitions that share a processor loop or a connection with the target.</summary>
     private const int PreferredBatchBytes = 256 << 10;
 
+    /// <summary>This node's <c>socket.request.max.bytes</c>. The target's leader is assumed to accept requests of the same size.</summary>
+    public required int MaxRequestBytes { get; init; }
+
     /// <summary>Further records are added to a batch only within this size. The first record is always taken.</summary>
-    public int MaxBatchBytes => Math.Min(PreferredBatchBytes, MaxRecordBytes / 4 * 3);
+    public int MaxBatchBytes => Math.Min(PreferredBatchBytes, Math.Min(MaxRecordBytes, MaxRequestBytes) / 4 * 3);
 
     private int MaxRecordBytes => Math.Min(Settings.MaxMessageBytes, Settings.SegmentBytes);
 
@@ -37,7 +40,11 @@ internal sealed record ScheduleTarget(TopicPartition Partition, Uuid TopicId, in
         LogSettings settings = view.TopicSettings.Of(name);
         if (settings.ScheduleTarget is not null)
             return (null, new ScheduleObstacle($"The target \"{name}\" is a schedule topic itself.", "Change sluice.schedule.target."));
-        return (new ScheduleTarget(new TopicPartition(name, index), topic.Id, topic.Partitions.Length, settings), null);
+        var target = new ScheduleTarget(new TopicPartition(name, index), topic.Id, topic.Partitions.Length, settings)
+        {
+            MaxRequestBytes = view.Settings.Network.RequestMaxBytes,
+        };
+        return (target, null);
     }
 
     /// <summary>

@@ -10,7 +10,9 @@ namespace Sluice.Tests.Server.Scheduling;
 /// <summary>Node 1 leads the schedule topic "later", and node 2 leads its target "due".</summary>
 public sealed class ScheduleFailoverTests
 {
-    private readonly SteppedCluster _cluster = ClusterFixture.Run();
+    private const int RequestMaxBytes = 100_000;
+
+    private readonly SteppedCluster _cluster = ClusterFixture.Run(settings: ("socket.request.max.bytes", $"{RequestMaxBytes}"));
 
     public ScheduleFailoverTests()
     {
@@ -74,6 +76,22 @@ public sealed class ScheduleFailoverTests
         Pass(30_000);
 
         Assert.Equal(["a"], Delivered());
+    }
+
+    [Fact]
+    public void Records_that_are_due_together_are_sent_in_requests_that_the_leader_of_the_target_accepts()
+    {
+        string[] values = [.. "abcdef".Select(static letter => new string(letter, RequestMaxBytes / 4))];
+        long dueMs = _cluster.NowMs + 5_000;
+        foreach (string value in values)
+        {
+            byte[] batch = ScheduleRecords.Batch("k", value, ScheduleRecords.At(dueMs, id: value[..1]));
+            Assert.Equal(ErrorCode.None, (ErrorCode)Node(1).Connect().Produce("later", 0, batch).ErrorCode);
+        }
+
+        Pass(10_000);
+
+        Assert.Equal(values, Delivered());
     }
 
     [Fact]
