@@ -4,6 +4,7 @@ using Sluice.Metadata.Records;
 using Sluice.Metadata.Snapshots;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
 using Sluice.Protocol.Wire;
 using Sluice.Replication.Raft;
 using Sluice.Server.Quorum;
@@ -224,6 +225,27 @@ public sealed class VoterRepairTests
         StartAll();
 
         Change(2);
+    }
+
+    /// <summary>The voter must reach the end of the other one's log. That does not mean that its own log was ever flushed so far.</summary>
+    [Fact]
+    public void A_torn_write_is_no_damage_while_a_voter_with_a_new_disk_catches_up()
+    {
+        (SteppedMember other, SteppedMember late, _) = Run(size: 2);
+        KillAll();
+        late.ReplaceDisk();
+        StartAll();
+        WaitFor(() => late.Metadata!.Node.Recovery.OwedEnd is not null);
+        Assert.Equal(0, late.Metadata!.Node.Log.EndOffset);
+        late.Kill();
+        byte[] halfHeader = AtomicFile.Read(other.Disk, MetadataHarms.SegmentOf(other))![..(RecordBatchHeader.Size / 2)];
+        AtomicFile.Write(late.Disk, MetadataHarms.SegmentOf(late), halfHeader);
+
+        late.Start();
+
+        Assert.Equal((0, 0), (CountLines("is damaged"), MetadataHarms.CountStrays(late)));
+        Assert.Equal(VoterMemory.Lost, late.Metadata!.Node.Recovery.Memory);
+        WaitFor(() => ValueAt(late) == 1 && !late.Metadata!.Node.Recovery.IsUnderWay);
     }
 
     [Fact]
