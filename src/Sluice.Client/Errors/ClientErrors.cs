@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Sluice.Connections;
 using Sluice.Protocol.Messages;
 
@@ -109,7 +110,12 @@ internal static class ClientErrors
         $"{address} refused {key}: {code.KafkaName()}. {code.Message()}",
         code.IsRetriable()));
 
-    private static string Describe(Exception cause) => $"{((cause as KafkaException)?.Error.Reason ?? cause.Message).TrimEnd('.')}.";
+    private static string Describe(Exception cause) => cause switch
+    {
+        // The system's text for this error is only "Resource temporarily unavailable".
+        SocketException { SocketErrorCode: SocketError.TryAgain } => "Temporary failure in name resolution.",
+        _ => $"{((cause as KafkaException)?.Error.Reason ?? cause.Message).TrimEnd('.')}.",
+    };
 
     private static string Advise(ErrorCode code) => code switch
     {
