@@ -1,3 +1,4 @@
+using Sluice.Coordination.Scheduling;
 using Sluice.Simulation.Checkers;
 using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Runs;
@@ -16,6 +17,7 @@ internal sealed class ScheduledPartition
     private readonly PendingModel _model;
     private readonly DeliveryJudge _judge;
     private readonly Queue<LoggedRecord> _unjudged = new();
+    private readonly HashSet<(long ProducerId, int Sequence)> _begunDeliveries = [];
     private long _logStart;
 
     public ScheduledPartition(
@@ -47,9 +49,14 @@ internal sealed class ScheduledPartition
         Source.Follow(logged => IsReclaiming |= logged.FindHeader(CopyHeader) is not null, OnScheduled);
         Target.Follow(logged => Identify(logged).AppendedMs ??= _world.Cluster.NowMs, OnDelivered);
 
-        // A leader may die before its high watermark is seen here. Then the delivery waits until the next leader has committed as much.
-        while (_unjudged.TryPeek(out LoggedRecord? delivered) && Identify(delivered) is { StableMs: not null } record)
+        // A leader may stop before its high watermark is seen here. Then the delivery waits until the model knows all that the leader knew,
+        // which is the log up to the note that began the delivery.
+        while (_unjudged.TryPeek(out LoggedRecord? delivered)
+            && _begunDeliveries.Contains((delivered.Batch.ProducerId, delivered.Batch.BaseSequence))
+            && Identify(delivered) is { StableMs: not null } record)
+        {
             _judge.Judge(record, _unjudged.Dequeue());
+        }
 
         if (Source.LeaderLog?.LogStartOffset is not { } start || start <= _logStart) return;
         _world.Trace.Add($"{SchedulePlan.Topic}-{_index} is trimmed to {start}");
@@ -71,6 +78,8 @@ internal sealed class ScheduledPartition
         {
             byte[] bytes = [.. note, .. logged.Value ?? []];
             _world.Trace.Add($"{SchedulePlan.Topic}-{_index} at {logged.Offset}: note {Convert.ToHexString(bytes)}");
+            if (ScheduleNote.TryRead(logged.Value, logged.Offset)?.Begun is { } begun)
+                _begunDeliveries.Add((begun.ProducerId, begun.Sequence));
         }
         else if (logged.FindHeader(CopyHeader) is not null)
         {
