@@ -42,7 +42,7 @@ public sealed class VoterRecovery
         get
         {
             // A start takes the stored end as proof that this node had flushed its log so far, so it must never be another voter's end.
-            // A restarted node does not need that one: it is lost again, and learns anew what it owes.
+            // A restarted node does not need the other voter's end, because the node is lost again and asks the voters anew.
             if (_owesOthersEnd && IsUnderWay) return new VoterPromises(VoterMemory.Lost, _node.State, _node.Log.FlushedEnd);
             bool isAlone = !IsUnderWay && _node.IsOnlyVoter && _node.CommittedMembership.Voters.Count == 1;
             return new VoterPromises(isAlone ? VoterMemory.Alone : Memory, _node.State, OwedEnd ?? _node.Log.FlushedEnd);
