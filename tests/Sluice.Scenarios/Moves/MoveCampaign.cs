@@ -30,6 +30,7 @@ internal sealed class MoveCampaign(Campaign campaign)
         cluster.ThrowIfFailed();
         Console.WriteLine($"moves multiply the p99 by {factor:F2}");
         if (factor > MaxFactor) campaign.Report($"That is more than {MaxFactor}.");
+        if (factor < 1 / MaxFactor) campaign.Report("Writes have stalled while nothing was moving, so the factor proves nothing.");
     }
 
     private async Task<double> MeasureAsync(NamespaceCluster cluster)

@@ -84,10 +84,13 @@ internal sealed partial class Partition
             // This may be a late request of a former session. Then the current one must say again how far the follower is.
             if (leader.FindRepeatedFetch(fetch.ReplicaId) is PartitionWatch other && !ReferenceEquals(other, fetch.Repeats)
                 && other.Watched == this) other.OnChanged(bytes: 0, wake: null);
+
+            // Followers can read appended records before the writer reports them to the leader, which must not refuse their next fetch.
+            if (_log!.LogEndOffset > leader.LogEndOffset) OnLogChanged(_log, leader, now, wake);
             ReplicaFetchOutcome outcome = leader.OnFollowerFetch(fetch, now, out bool hasAdvanced);
             if (outcome == ReplicaFetchOutcome.OutOfRange) return ErrorCode.OffsetOutOfRange;
             if (outcome != ReplicaFetchOutcome.Accepted) return ErrorCode.NotLeaderOrFollower;
-            if (hasAdvanced) OnLogChanged(_log!, leader, now, wake);
+            if (hasAdvanced) OnLogChanged(_log, leader, now, wake);
             proposal = leader.TryProposeExpand(fetch.ReplicaId);
         }
         Propose(proposal);
