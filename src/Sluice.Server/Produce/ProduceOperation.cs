@@ -184,10 +184,10 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         }
         else if (batch.Error != ErrorCode.None)
         {
-            // The guard has ended since the coordinator responded. When the producer tries again, the coordinator is asked again.
-            bool hasLostGuard = batch.Error == ErrorCode.InvalidTxnState && batch.VerificationGuard != 0;
+            // A marker has ended the transaction or the guard that admitted this batch. The producer's retry asks the coordinator.
+            bool isOvertaken = batch.Error == ErrorCode.InvalidTxnState && batch.Header.IsTransactional;
             string? message = batch.Error == ErrorCode.NotEnoughReplicas && batch.NeedsKnownProducer ? BatchOrder.Refusal : null;
-            result.Refuse(hasLostGuard ? ErrorCode.NotEnoughReplicas : batch.Error, message);
+            result.Refuse(isOvertaken ? ErrorCode.NotEnoughReplicas : batch.Error, message);
         }
         else
         {

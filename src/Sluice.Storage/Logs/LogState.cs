@@ -228,6 +228,9 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     {
         if (offset <= LogStartOffset) return;
         LogStartOffset = offset;
+
+        // A new leader may have lowered a follower's high watermark since retention chose this offset, which was committed then.
+        if (HighWatermark < offset) SetHighWatermark(offset);
         Epochs.TruncateFromStart(offset);
         Producers.Transactions.OnLogStart(offset);
         Observer?.OnOffsetsChanged();

@@ -104,6 +104,22 @@ public sealed class PartitionLogTests
     }
 
     [Fact]
+    public void The_log_start_never_passes_a_high_watermark_that_a_new_leader_lowers_during_retention()
+    {
+        using var fixture = new LogFixture(new LogSettings { RetentionMs = 10 });
+        fixture.AppendOk(new Batch { Count = 3 });
+        fixture.Log.UpdateHighWatermark(3);
+        fixture.Memory.Interleave = () =>
+        {
+            if (fixture.Log is { SegmentCount: 2, LogStartOffset: 0 }) fixture.Log.UpdateHighWatermark(1);
+        };
+
+        fixture.Log.DeleteOldSegments(LogFixture.Now + 11);
+
+        Assert.Equal((3L, 3L), (fixture.Log.LogStartOffset, fixture.Log.HighWatermark));
+    }
+
+    [Fact]
     public void Records_that_are_being_read_survive_retention()
     {
         using var fixture = new LogFixture(new LogSettings { RetentionMs = 10 });

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Transactions;
 using Xunit;
 
@@ -127,6 +128,28 @@ public sealed class TransactionRequestTests
         _node.RunUntilIdle();
 
         Assert.False(write.IsAllowed);
+    }
+
+    [Fact]
+    public void A_batch_that_a_marker_overtakes_is_verified_when_its_producer_retries()
+    {
+        _client.Ask(_producer.Add("t", 0));
+        _client.Ask(_producer.Produce("t", 0, 0, "a"), version: 11);
+        _node.Scheduler.Held = static lane => lane.StartsWith("append-", StringComparison.Ordinal);
+        _node.Node!.View.Topics.Find("t")![0]!.Submit(new LogTask(static (_, _) => { }, isSlow: true), lane: null!);
+        _client.Ask(_producer.End(isCommit: true), version: 4);
+        _node.RunUntilIdle();
+
+        // The marker waits for the log's writer, so the transaction still looks open.
+        _client.Send(ApiKey.Produce, 11, _producer.Produce("t", 0, 1, "b"));
+        _client.Settle();
+        _node.Scheduler.Held = null;
+
+        ProduceResponse response = _client.Receive<ProduceResponse>(ApiKey.Produce, 11);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, (ErrorCode)response.Responses[0].PartitionResponses[0].ErrorCode);
+        Assert.Equal(ErrorCode.TransactionAbortable, _client.Ask(_producer.Produce("t", 0, 1, "b"), version: 11));
+        _client.Ask(_producer.Add("t", 0));
+        Assert.Equal(ErrorCode.None, _client.Ask(_producer.Produce("t", 0, 1, "b"), version: 11));
     }
 
     [Fact]
