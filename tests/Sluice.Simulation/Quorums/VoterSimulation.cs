@@ -38,6 +38,9 @@ internal sealed class VoterSimulation : IDisposable
         string racks = string.Concat(Enumerable.Range(0, 4 + _random.NextInt(4)).Select(_ => (char)('a' + _random.NextInt(rackCount))));
         var options = new ClusterOptions { InterleaveOneIn = _random.NextInt(3) == 0 ? 20 : 0, HasWindowsRules = isWindows };
         _cluster = new RackedCluster(racks, voters: _random.NextInt(3) == 0 ? 1 : 3, _deadMs, seed, options);
+
+        // The faults can leave the quorum without a leader for longer than a starting broker waits by default.
+        foreach (SteppedMember one in Nodes.Members) _cluster.Configure(one.Id, ("initial.broker.registration.timeout.ms", "3600000"));
         _world = new ClusterWorld(Nodes, _random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
         _world.Trace.Add($"the racks are {racks}, and a voter is dead after {_deadMs} ms");
         _faults = new ClusterFaults(_world, new Prng(seed, "faults"), LossRule.Unflushed, hasWildClocks: true);
