@@ -1,3 +1,4 @@
+using Sluice.Metadata.Images;
 using Sluice.Protocol.Records;
 using Sluice.Stepped;
 
@@ -7,7 +8,7 @@ namespace Sluice.Simulation.Damage;
 internal sealed class DamageLedger
 {
     private readonly List<SpoiltRange> _spoilt = [];
-    private readonly Dictionary<(TopicPartition Partition, int Broker), long> _committed = [];
+    private readonly Dictionary<(TopicPartition Partition, int Broker), (Uuid TopicId, long Offset)> _committed = [];
     private readonly HashSet<int> _forgetful = [];
     private readonly List<(int Broker, int Life, int Scrubs, byte[] Bytes)> _unchecked = [];
 
@@ -30,13 +31,27 @@ internal sealed class DamageLedger
     public static bool IsAlarm(string line) =>
         line.Contains("Found damage", StringComparison.Ordinal) || line.Contains("-checkpoint: its checksum", StringComparison.Ordinal);
 
-    /// <summary>Notes how far the replicas of a running broker are committed. That stays true when it stops.</summary>
-    public void Observe(SteppedMember broker)
+    /// <summary>
+    /// Notes how far the replicas of the running brokers are committed. That stays true when a broker stops, but not for a later topic
+    /// of the same name.
+    /// </summary>
+    public void Observe(IEnumerable<SteppedMember> brokers, MetadataImage newest)
     {
-        foreach (var log in Scrub.LogsOf(broker)) _committed[(log.Partition, broker.Id)] = log.HighWatermark;
+        foreach (SteppedMember broker in brokers)
+        {
+            foreach (var log in Scrub.LogsOf(broker))
+            {
+                Uuid topicId = broker.Broker!.View.Topics.Find(log.Partition.Topic)![log.Partition.Partition]!.TopicId;
+                _committed[(log.Partition, broker.Id)] = (topicId, log.HighWatermark);
+            }
+        }
+        foreach (var (replica, committed) in _committed)
+        {
+            if (newest.Topics.Find(replica.Partition.Topic)?.Id != committed.TopicId) _committed.Remove(replica);
+        }
     }
 
-    public long CommittedOn(int broker, TopicPartition partition) => _committed.GetValueOrDefault((partition, broker));
+    public long CommittedOn(int broker, TopicPartition partition) => _committed.GetValueOrDefault((partition, broker)).Offset;
 
     /// <summary>Returns true if each offset of a range has a good copy on one of some other brokers.</summary>
     public bool HaveCopies(SpoiltRange range, IEnumerable<int> others)

@@ -32,7 +32,7 @@ internal sealed class FileDamage(ClusterWorld world, Prng random, LossGuard guar
         int[] replicas = [.. topic.Partitions[partition.Partition].Replicas];
         for (int left = 1 + random.NextInt(3); left > 0; left--)
         {
-            foreach (SteppedMember each in world.Brokers) Ledger.Observe(each);
+            Ledger.Observe(world.Brokers, world.NewestImage ?? image);
             SteppedMember broker = world.Cluster.Members[Any(replicas) - 1];
             if (random.NextInt(4) == 0) Stop(broker);
             HarmReplica(broker, partition, [.. replicas.Where(id => id != broker.Id && !guard.HasLost(id))]);
@@ -56,7 +56,7 @@ internal sealed class FileDamage(ClusterWorld world, Prng random, LossGuard guar
     public void StrikeAheadOfFollower(TopicPartition partition)
     {
         if (Find(partition) is not { HasLeader: true } state) return;
-        foreach (SteppedMember each in world.Brokers) Ledger.Observe(each);
+        Ledger.Observe(world.Brokers, world.NewestImage!);
         SteppedMember leader = world.Cluster.Members[state.Leader - 1];
         long copied = state.Replicas.Min(id => Ledger.CommittedOn(id, partition));
         int[] others = [.. state.Replicas.Where(id => id != leader.Id && !guard.HasLost(id))];
