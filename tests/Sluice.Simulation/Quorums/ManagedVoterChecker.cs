@@ -45,7 +45,8 @@ internal sealed class ManagedVoterChecker(RackedCluster cluster, ClusterWorld wo
         int[] racks = [.. usable.Union(voters).CountBy(cluster.RackOf).Select(static rack => rack.Value)];
         int most = voters.CountBy(cluster.RackOf).Max(static rack => rack.Value);
         if (racks.Length >= 3) return 2 * most < voters.Length && (voters.Length == 5 || racks.Sum(static size => Math.Min(2, size)) < 5);
-        return voters.Length == (racks.Sum() >= 5 ? 5 : 3) && (racks.Length == 1 || most < voters.Length);
+        bool isEvenlySpread = racks.Length == 1 || most == Math.Max((voters.Length + 1) / 2, voters.Length - racks.Min());
+        return voters.Length == (racks.Sum() >= 5 ? 5 : 3) && isEvenlySpread;
 
         bool IsRunning(ReplicaKey key) =>
             cluster[key.Id].Metadata?.Node is { Recovery.IsUnderWay: false } node && node.Settings.Local == key;
