@@ -82,7 +82,8 @@ internal static class HealthLimits
     public static int StallMsOf(IoKind kind) => kind switch
     {
         IoKind.Write or IoKind.FlushBeforeAck => StallMs,
-        IoKind.Read or IoKind.Metadata => 8_000,
+        IoKind.Metadata => 7_000, // The first write, the ticks and the probes add up to 2.5 s, and all brokers must know within 10 s.
+        IoKind.Read => 8_000,
         _ => 30_000,
     };
 }

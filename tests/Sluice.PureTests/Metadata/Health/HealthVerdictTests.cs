@@ -16,7 +16,7 @@ public sealed class HealthVerdictTests
         ["a flush hangs that producers wait for"] = (survey => survey.Unfinished(2, IoKind.FlushBeforeAck, 2_500), "2 DiskStalled", 2),
         ["a large segment is flushed"] = (survey => survey.Unfinished(2, IoKind.Background, 20_000), "", null),
         ["a flush never ends"] = (survey => survey.Unfinished(2, IoKind.Background, 30_000), "2 DiskStalled", 2),
-        ["the metadata log hangs"] = (survey => survey.Unfinished(2, IoKind.Metadata, 8_000), "2 DiskStalled", 2),
+        ["the metadata log hangs"] = (survey => survey.Unfinished(2, IoKind.Metadata, 7_000), "2 DiskStalled", 2),
         ["a write hangs with its loop and its port"] = (
             survey => survey.Unfinished(2, IoKind.Write, 2_500).With(2, vitals => vitals.StalledLaneMs = 2_500).Silent(1, 2).Silent(3, 2),
             "2 DiskStalled", 2),
