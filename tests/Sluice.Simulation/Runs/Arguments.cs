@@ -37,7 +37,7 @@ internal sealed record Arguments
         --relay           simulate a cluster whose topics replicate through the object store
         --balancing       simulate a cluster whose controller moves replicas by itself
         --sick            simulate a cluster in which one node at a time has a sick disk, link or clock
-        --scale           simulate many pretended brokers, a lost zone and failovers of the controller
+        --scale           simulate many brokers without logs, a lost zone and failovers of the controller
         """;
 
     public ulong? Seed { get; init; }

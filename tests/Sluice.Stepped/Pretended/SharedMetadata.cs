@@ -46,11 +46,22 @@ internal sealed class SharedMetadata(PretendedBrokers fleet) : MetadataFetcher(f
 
     protected override void OnRefused(FetchResponsePartition? response)
     {
-        if (response is { SnapshotId.Epoch: >= 0 }) throw new InvalidOperationException($"The log no longer has offset {EndOffset}.");
+        if (response is { SnapshotId.Epoch: >= 0 }) AvoidSnapshot(response);
         _uncommitted.Clear();
         bool namesLeader = response is { CurrentLeader.LeaderId: >= 0 } && response.CurrentLeader.LeaderEpoch >= _epoch;
         if (namesLeader) (_leaderId, _epoch) = (response!.CurrentLeader.LeaderId, response.CurrentLeader.LeaderEpoch);
         else _leaderId = Fleet.Setup.Controllers[++_guesses % Fleet.Setup.Controllers.Count].Id;
+    }
+
+    /// <summary>
+    /// A leader also offers its snapshot if that is from a later epoch than the fetch names, although the log has the records. Committed
+    /// records can't diverge, so the next fetch may name that epoch.
+    /// </summary>
+    private void AvoidSnapshot(FetchResponsePartition response)
+    {
+        if (Committed.EndOffset <= response.LogStartOffset || Committed.Epoch >= response.SnapshotId.Epoch)
+            throw new InvalidOperationException($"The log no longer has offset {EndOffset}.");
+        Committed = (Committed.EndOffset, response.SnapshotId.Epoch);
     }
 
     private void NoteWrongVerdicts(MetadataImage before, MetadataImage after)
