@@ -293,7 +293,9 @@ internal sealed class ReplicaFinder(
     {
         TopicImage? topic = image.Topics.Find(entry.Name.Partition.Topic);
         if (topic is null || !TopicIdRepair.TryRun(directory, entry.Path, topic.Id)) return null;
-        services.Log.TopicIdRepaired(entry.Path);
+
+        // Before the first flush, a power loss can keep the inventory and take the topic id, which says nothing about the disk.
+        if (_isClean || WasFlushed(entry.Name.Partition)) services.Log.TopicIdRepaired(entry.Path);
         return topic.Id;
     }
 
