@@ -15,7 +15,6 @@ namespace Sluice.Simulation.Clusters;
 internal sealed class ClusterSimulation : IDisposable
 {
     private const long HealingLimitMs = 120_000; // of simulated time
-    private const long LongestDemotionMs = 30_000 << 4; // the hold-down time of a healthy broker after four relapses
     private const int LateChangesMs = 4000; // for so long, brokers may still pass the last requests on to the controller
     private const int StepsPerTurn = 10;
     private const int LongestStepMs = 40;
@@ -222,7 +221,7 @@ internal sealed class ClusterSimulation : IDisposable
     private void StepUntil(Func<bool> isDone) => StepUntil(isDone, demotionMs: 0);
 
     /// <summary>A demoted broker stays out of the ISR, so for this condition the time counts from the end of the demotion.</summary>
-    private void StepUntilInSync(Func<bool> isDone) => StepUntil(isDone, LongestDemotionMs);
+    private void StepUntilInSync(Func<bool> isDone) => StepUntil(isDone, ClusterWorld.LongestDemotionMs);
 
     private void StepUntil(Func<bool> isDone, long demotionMs)
     {
@@ -230,8 +229,7 @@ internal sealed class ClusterSimulation : IDisposable
         long latestEnd = end + demotionMs;
         while (!isDone())
         {
-            bool isHeldDown = _world.NewestImage is { } image && !DemotedBrokers.Of(image.Configs).Sick.IsEmpty;
-            if (isHeldDown) end = Math.Min(_world.Cluster.NowMs + HealingLimitMs, latestEnd);
+            if (_world.IsAnyHeldDown) end = Math.Min(_world.Cluster.NowMs + HealingLimitMs, latestEnd);
             if (_world.Cluster.NowMs > end)
                 throw new ViolationException("stuck", "the cluster does not work again:\n" + _checker.Describe());
             Step();

@@ -14,6 +14,9 @@ namespace Sluice.Simulation.Clusters;
 /// <summary>What the parts of a simulated cluster share.</summary>
 internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace Trace, Tally Tally) : IDisposable
 {
+    /// <summary>The hold-down time of a healthy broker after four relapses.</summary>
+    public const long LongestDemotionMs = 30_000 << 4;
+
     private int _tracedLines;
 
     /// <summary>The members that are brokers.</summary>
@@ -64,6 +67,9 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
         partition.HasLeader && !partition.IsReassigning && partition.Isr.Length == partition.Replicas.Length);
 
     public bool AreServing => Cluster.Members.All(static one => one.Process is not null && (one.Broker is null || one.IsServing));
+
+    /// <summary>True if a broker is demoted, because it is sick or was so a short time ago.</summary>
+    public bool IsAnyHeldDown => NewestImage is { } image && !DemotedBrokers.Of(image.Configs).Sick.IsEmpty;
 
     /// <summary>True once a disk has failed or a file was damaged, which nodes log as errors.</summary>
     public bool HasBadDisk { get; set; }

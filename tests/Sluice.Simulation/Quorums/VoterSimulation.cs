@@ -170,11 +170,14 @@ internal sealed class VoterSimulation : IDisposable
         return false;
     }
 
+    /// <summary>A demoted broker gets no vote, so the time counts from the end of the demotion.</summary>
     private void StepUntil(Func<bool> isDone)
     {
         long end = Nodes.NowMs + HealingLimitMs;
+        long latestEnd = end + ClusterWorld.LongestDemotionMs;
         while (!isDone())
         {
+            if (_world.IsAnyHeldDown) end = Math.Min(Nodes.NowMs + HealingLimitMs, latestEnd);
             if (Nodes.NowMs > end) throw new ViolationException("stuck", Describe());
             Step(StepMs);
         }
