@@ -12,6 +12,7 @@ namespace Sluice.Stepped;
 internal sealed class SickDisk : IDiskFaults, ILaneOwner, IDisposable
 {
     private readonly SteppingScheduler _scheduler;
+    private readonly SteppedMember _member;
     private readonly MemoryDisk _disk;
     private readonly IDiskFaults? _otherFaults;
     private readonly Action? _interleave;
@@ -30,7 +31,7 @@ internal sealed class SickDisk : IDiskFaults, ILaneOwner, IDisposable
     public SickDisk(SteppedCluster cluster, SteppedMember member, Func<DiskOperation, bool> isHit, int? delayMs = null)
     {
         Check.That(!cluster.Options.HasWindowsRules);
-        (_scheduler, _disk, _isHit, _delayMs) = (cluster.Scheduler, member.Disk, isHit, delayMs);
+        (_scheduler, _member, _disk, _isHit, _delayMs) = (cluster.Scheduler, member, member.Disk, isHit, delayMs);
         _steps = new BlockableSteps(_scheduler, member.Process!);
         _lane = _scheduler.Create(new LaneSettings("sick-disk"), this, transport: null, static (_, failure) => throw failure);
         (_otherFaults, _interleave) = (_disk.Faults, _disk.Interleave);
@@ -72,6 +73,7 @@ internal sealed class SickDisk : IDiskFaults, ILaneOwner, IDisposable
         if (_mustWait)
         {
             _mustWait = false;
+            FlushTurns.GiveUp(_member);
             _steps.Block(resume =>
             {
                 _waits.Add(new Wait(this, resume));
