@@ -146,15 +146,17 @@ internal sealed class MetadataRepair
         return recalled;
     }
 
-    /// <summary>
-    /// A controller that was formatted to join a quorum looks like a voter whose new disk has lost its first snapshot. So each controller
-    /// without a past is blank, until the quorum's log shows whether it is a voter.
-    /// </summary>
+    /// <summary>A controller that was formatted to join a quorum has a new directory id, under which it can't have voted.</summary>
     private VoterMemory JudgeMemory(bool hasForgotten, bool hasState)
     {
         if (_file is null) return VoterMemory.Whole;
         if (hasForgotten) return VoterMemory.Lost;
-        return hasState ? VoterMemory.Whole : VoterMemory.Blank;
+        if (hasState) return VoterMemory.Whole;
+
+        // A first snapshot that is lost may have named this node as a voter, under the directory id of its former disk.
+        bool mayBeVoter = _services.Settings.Quorum.Voters.Count > 0 || MetadataSources.ReadVoters(_directory) is not null
+            || MetadataSources.HasLostFirstSnapshot(_directory);
+        return mayBeVoter ? VoterMemory.Blank : VoterMemory.Whole;
     }
 
     private VoterPromises RecallAlone()

@@ -19,7 +19,7 @@ internal static class MetadataSources
     }
 
     /// <summary>Returns the voters of the newest snapshot that names any and can be read.</summary>
-    private static VoterSet? ReadVoters(LogDirectory directory)
+    public static VoterSet? ReadVoters(LogDirectory directory)
     {
         string folder = MetadataLog.PathIn(directory);
         if (!directory.Disk.DirectoryExists(folder)) return null;
@@ -36,6 +36,21 @@ internal static class MetadataSources
             }
         }
         return null;
+    }
+
+    /// <summary>True if formatting has made the folder, and the first snapshot in it is gone or corrupt before any node has run.</summary>
+    public static bool HasLostFirstSnapshot(LogDirectory directory)
+    {
+        string folder = MetadataLog.PathIn(directory), path = $"{folder}/{SnapshotName.Of(SnapshotName.Bootstrap)}";
+        if (!directory.Disk.DirectoryExists(folder) || MetadataLog.WasUsed(directory)) return false;
+        try
+        {
+            return !directory.Disk.FileExists(path) || SnapshotFile.Read(directory.Disk, path, SnapshotName.Bootstrap) is null;
+        }
+        catch (MetadataFaultException)
+        {
+            return true;
+        }
     }
 
     private static bool MayBeOwn(QuorumVoter server, BrokerSettings settings) =>
