@@ -55,12 +55,18 @@ internal sealed class MetadataFaults(ClusterWorld world, Prng random)
         string[] files = disk.DirectoryExists(folder) ? [.. disk.List(folder).Select(file => $"{folder}/{file.Name}")] : [];
         if (HidesDamage) RemoveWithoutTrace(one, files);
         else if (kind == 0 && mayLoseDisk) ReplaceDisk(one);
-        else if (kind <= 1) Delete(one, folder);
+        else if (kind <= 1 && LeavesTrace(one)) Delete(one, folder);
         else if (files.Length > 0) DamageFile(one, ChooseFile(files));
         disk.SyncAll();
         disk.Interleave = interleave;
         one.Disk.Faults = world.Disks[one.Id - 1];
     }
+
+    /// <summary>
+    /// False for a controller of a dynamic quorum that has never run on its disk. Without its folder, it would look like one that joins.
+    /// </summary>
+    private bool LeavesTrace(SteppedMember one) =>
+        !world.Cluster.IsDynamic || !one.IsController || one.Disk.FileExists($"{one.MetadataLogDir}/{VoterPromisesFile.Name}");
 
     private bool IsSound(int id) =>
         _seen.GetValueOrDefault(id).IsSound && !world.LivesWithDamagedMetadata.Contains((id, world.Cluster.Members[id - 1].Life));

@@ -74,6 +74,25 @@ public sealed class VoterRepairTests
     }
 
     [Fact]
+    public void A_voter_whose_new_disk_has_lost_its_first_snapshot_does_not_elect_one_that_is_behind()
+    {
+        (SteppedMember leader, SteppedMember harmed, SteppedMember behind) = Run(isDynamic: true);
+        behind.Kill();
+        Change(2);
+        leader.Kill();
+        harmed.Kill();
+        harmed.ReplaceDisk();
+        harmed.Disk.DeleteFile($"/data/{MetadataLog.Partition}/{SnapshotName.Of(SnapshotName.Bootstrap)}");
+
+        behind.Start();
+        harmed.Start();
+
+        Assert.False(_quorum.RunUntil(() => _quorum.Leader is not null, LongEnoughMs));
+        leader.Start();
+        WaitFor(() => _quorum.Members.All(one => ValueAt(one) == 2));
+    }
+
+    [Fact]
     public void A_voter_with_a_new_disk_does_not_help_a_deposed_leader_to_commit()
     {
         (SteppedMember deposed, SteppedMember harmed, SteppedMember other) = Run();
