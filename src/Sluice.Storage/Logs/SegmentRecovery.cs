@@ -57,6 +57,9 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     /// <summary>True if bytes were cut off: then no later segment continues this one.</summary>
     public bool WasCut { get; private set; }
 
+    /// <summary>True if the segment ends with damaged bytes, which were kept because they had been flushed.</summary>
+    public bool EndsWithDamage => _isBehindDamage && !WasCut;
+
     /// <summary>True if offsets are missing between batches, as in a log that was compacted.</summary>
     public bool HasGaps { get; private set; }
 

@@ -262,7 +262,10 @@ internal sealed class LogRecovery(LogState state, LogFacts facts, long epochsEnd
         Next next = nextBase < scan.NextOffset ? Next.Within : Next.Continues;
         if (nextBase > scan.NextOffset) next = nextBase <= facts.LogStartOffset ? Next.AfterDeleted : Next.AfterGap;
         bool mayBeCompacted = facts.Opening.DistrustsGaps ? nextBase <= state.CleanerOffset : scan.HasGaps || MayHaveGaps(nextBase);
-        return Decide(ScanRules, (next, facts.Origin, scan.WasCut, WasFlushed: scan.NextOffset < facts.RecoveryPoint, mayBeCompacted));
+
+        // A clean shutdown has flushed more than an outdated checkpoint says. The log must never go on directly after damaged bytes.
+        bool wasFlushed = scan.NextOffset < facts.RecoveryPoint || scan.EndsWithDamage;
+        return Decide(ScanRules, (next, facts.Origin, scan.WasCut, wasFlushed, mayBeCompacted));
     }
 
     private bool MayHaveGaps(long offset) =>
