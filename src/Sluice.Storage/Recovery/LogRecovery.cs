@@ -263,7 +263,7 @@ internal sealed class LogRecovery(LogState state, LogFacts facts, long epochsEnd
         if (nextBase > scan.NextOffset) next = nextBase <= facts.LogStartOffset ? Next.AfterDeleted : Next.AfterGap;
         bool mayBeCompacted = facts.Opening.DistrustsGaps ? nextBase <= state.CleanerOffset : scan.HasGaps || MayHaveGaps(nextBase);
 
-        // A clean shutdown has flushed more than an outdated checkpoint says. The log must never go on directly after damaged bytes.
+        // A clean shutdown has flushed more than an outdated checkpoint says. A truncation would let appends follow the damaged bytes.
         bool wasFlushed = scan.NextOffset < facts.RecoveryPoint || scan.EndsWithDamage;
         return Decide(ScanRules, (next, facts.Origin, scan.WasCut, wasFlushed, mayBeCompacted));
     }
