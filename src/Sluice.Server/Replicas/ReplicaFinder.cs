@@ -116,7 +116,11 @@ internal sealed class ReplicaFinder(
         else if (topicId is { } deleted && ofDeletedTopics.IsWanted(deleted, partition.Partition))
         {
             _replaced.Add(partition);
-            LogOpenState known = _checkpoints.GetState(partition, deleted, _isClean) with { IsSameBoot = _isSameBoot };
+            LogOpenState known = _checkpoints.GetState(partition, deleted, _isClean) with
+            {
+                IsSameBoot = _isSameBoot,
+                DistrustsGaps = _checkpoints.HasRecoveryPoints && ofDeletedTopics.HasOtherReplicas(deleted, partition.Partition),
+            };
             ofDeletedTopics.Add(entry, known, _checkpoints.RecoveryPoints.ContainsKey(partition));
         }
         else if (topicId is null && IsEmpty(entry))

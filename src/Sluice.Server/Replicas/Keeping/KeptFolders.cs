@@ -20,6 +20,11 @@ internal sealed class KeptFolders(
     /// <summary>True if the folder must be kept, or wait until the replica of its restored topic takes it.</summary>
     public bool IsWanted(Uuid topicId, int partition) => KeptReplicas.IsWanted(image, services.NodeId, topicId, partition);
 
+    /// <summary>True if other brokers also have a log of a partition whose topic is kept, or has been restored since.</summary>
+    public bool HasOtherReplicas(Uuid topicId, int partition) =>
+        image.KeptTopics.Find(topicId)?.FindReplica(partition, services.NodeId)?.Replicas.Length > 1
+        || image.Topics.Partition(topicId, partition)?.Replicas.Length > 1;
+
     /// <summary>Adds a folder for which <see cref="IsWanted"/> is true.</summary>
     /// <param name="entry">The folder.</param>
     /// <param name="known">What the checkpoints say about it.</param>
