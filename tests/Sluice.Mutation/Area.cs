@@ -84,7 +84,7 @@ internal sealed record Area(string Name, string Project, string Files, params Te
         new("kept", "Sluice.Storage", "Keeping/", Storage("Sluice.Tests.Storage.Keeping")),
         new(
             "kept", "Sluice.Server", "Replicas/Keeping/(LogKeeping|KeptFolders)",
-            Server("Keeping.TopicRestoreTests"), Server("Keeping.KeptLogSealTests")),
+            Server("Keeping.TopicRestoreTests"), Server("Keeping.KeptLogSealTests"), Server("Keeping.KeptLogRecoveryTests")),
         new(
             "mirror", "Sluice.Cli", MirrorFiles,
             Cli("Mirroring.Rules"), Cli("Mirroring.TranslationTests"), Cli("Mirroring.MirrorUnderTrafficTests"),

@@ -116,12 +116,8 @@ internal sealed class ReplicaFinder(
         else if (topicId is { } deleted && ofDeletedTopics.IsWanted(deleted, partition.Partition))
         {
             _replaced.Add(partition);
-            LogOpenState known = _checkpoints.GetState(partition, deleted, _isClean) with
-            {
-                IsSameBoot = _isSameBoot,
-                DistrustsGaps = _checkpoints.HasRecoveryPoints && ofDeletedTopics.HasOtherReplicas(deleted, partition.Partition),
-            };
-            ofDeletedTopics.Add(entry, known, _checkpoints.RecoveryPoints.ContainsKey(partition));
+            LogOpenState known = _checkpoints.GetState(partition, deleted, _isClean) with { IsSameBoot = _isSameBoot };
+            ofDeletedTopics.Add(entry, known, _checkpoints.RecoveryPoints.ContainsKey(partition), _checkpoints.HasRecoveryPoints);
         }
         else if (topicId is null && IsEmpty(entry))
         {
@@ -213,7 +209,8 @@ internal sealed class ReplicaFinder(
     {
         if (KeptLog.ParseId(entry.Path) is { } keptId && ofDeletedTopics.IsWanted(keptId, entry.Name.Partition.Partition))
         {
-            ofDeletedTopics.Add(entry, new LogOpenState { TopicId = keptId, IsSameBoot = _isSameBoot }, hasCheckpoint: false);
+            var known = new LogOpenState { TopicId = keptId, IsSameBoot = _isSameBoot };
+            ofDeletedTopics.Add(entry, known, hasCheckpoint: false, areCheckpointsSound: false);
             return;
         }
         TopicPartition partition = PartitionOf(entry);

@@ -218,7 +218,6 @@ internal sealed class ReplicaHost(
         for (int i = 0; i < topic.PartitionCount; i++)
         {
             if (topic[i] is not { IsPostponed: false } partition || _image.Topics.Partition(topic.Id, i) is not { } state) continue;
-            partition.BeginRepair();
             bool mustLeave = state.EligibleLeaderReplicas.Contains(nodeId) && LogDirectoryChooser.IsAnotherComplete(state, nodeId);
             if (!mustLeave || state.DirectoryOf(nodeId) == ReplicaDirectories.Lost) continue;
             if (partition.Log is null ? HasDirectoryForCopy(state) : partition.HasLostRecords)
@@ -320,6 +319,10 @@ internal sealed class ReplicaHost(
         };
         partition.CloseBy(_image.KeptTopics.HoldOf(topic.Id).ClosingToken);
         if (topic.Restoration is not null) _logs.FinishRestore(partition, lane);
+
+        // A log may have damage from the start of the node, or from before its topic was deleted. The repair looks up the other replicas
+        // in the image that requests see, which has this partition only after the lane's current work.
+        if (log is { NeedsRepair: true }) lane.Post(_ => partition.BeginRepair());
         return partition;
     }
 

@@ -20,23 +20,23 @@ internal sealed class KeptFolders(
     /// <summary>True if the folder must be kept, or wait until the replica of its restored topic takes it.</summary>
     public bool IsWanted(Uuid topicId, int partition) => KeptReplicas.IsWanted(image, services.NodeId, topicId, partition);
 
-    /// <summary>True if other brokers also have a log of a partition whose topic is kept, or has been restored since.</summary>
-    public bool HasOtherReplicas(Uuid topicId, int partition) =>
-        image.KeptTopics.Find(topicId)?.FindReplica(partition, services.NodeId)?.Replicas.Length > 1
-        || image.Topics.Partition(topicId, partition)?.Replicas.Length > 1;
-
     /// <summary>Adds a folder for which <see cref="IsWanted"/> is true.</summary>
     /// <param name="entry">The folder.</param>
     /// <param name="known">What the checkpoints say about it.</param>
     /// <param name="hasCheckpoint">False if they have forgotten it.</param>
-    public void Add(PartitionDirectoryEntry entry, LogOpenState known, bool hasCheckpoint)
+    /// <param name="areCheckpointsSound">True if they were read, so that a log that they don't list was never flushed.</param>
+    public void Add(PartitionDirectoryEntry entry, LogOpenState known, bool hasCheckpoint, bool areCheckpointsSound)
     {
         var file = KeptLogFile.Read(directory.Disk, entry.Path);
         bool isRenamed = entry.Name.Kind == PartitionDirectoryKind.Deleted;
         try
         {
             // A crash in a restore can leave a seal in the folder of a replica in use, so only that of a renamed folder counts.
-            if (!isRenamed || file is not { IsSealed: true }) file = Seal(entry, file?.Complete(known, hasCheckpoint) ?? known);
+            if (!isRenamed || file is not { IsSealed: true })
+            {
+                bool isRecoveryPointKnown = areCheckpointsSound || file is not null;
+                file = Seal(entry, file?.Complete(known, hasCheckpoint) ?? known, isRecoveryPointKnown);
+            }
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {
@@ -61,14 +61,23 @@ internal sealed class KeptFolders(
         if (_toRename.Count > 0) directory.Disk.SyncDirectory(directory.Path);
     }
 
-    private KeptLogFile Seal(PartitionDirectoryEntry entry, LogOpenState opening)
+    private KeptLogFile Seal(PartitionDirectoryEntry entry, LogOpenState opening, bool isRecoveryPointKnown)
     {
         TopicPartition name = entry.Name.Partition;
         KeptTopic? topic = image.KeptTopics.Find(opening.TopicId);
         KeptPartition? state = topic?.FindReplica(name.Partition, services.NodeId);
         LogSettings ofTopic = topic is null ? settings.Of(image.Topics.Find(opening.TopicId)!.Name) : settings.Of(topic);
-        using var log = PartitionLog.OpenAt(entry.Path, directory, name, ofTopic, opening, nowMs);
         bool hasAllWrites = opening.CleanShutdown || opening.IsSameBoot || services.Partitions.FlushBeforeAck;
+        bool hasOtherReplicas = state?.Replicas.Length > 1 || image.Topics.Partition(opening.TopicId, name.Partition)?.Replicas.Length > 1;
+
+        // After a restore, a follower fetches from its log end offset, so a hole that is not noticed here would stay for good.
+        // A log that may be sealed as intact may become the leader's, so its recovery can't rely on other replicas for what it removes.
+        opening = opening with
+        {
+            DistrustsGaps = hasOtherReplicas && isRecoveryPointKnown,
+            HasOtherReplicas = hasOtherReplicas && !hasAllWrites,
+        };
+        using var log = PartitionLog.OpenAt(entry.Path, directory, name, ofTopic, opening, nowMs);
         var history = new LogHistory(
             opening.HighWatermark, HasLostRecords: log.FirstLostOffset is not null, IsNew: false, MayLackWrites: !hasAllWrites,
             IsOldCopy: state?.MayBeIn(services.NodeId, directory.Id) != true);
