@@ -24,7 +24,7 @@ internal sealed class KeptFolders(
     /// <param name="entry">The folder.</param>
     /// <param name="known">What the checkpoints say about it.</param>
     /// <param name="hasCheckpoint">False if they have forgotten it.</param>
-    /// <param name="areCheckpointsSound">True if they were read, so that a log that they don't list was never flushed.</param>
+    /// <param name="areCheckpointsSound">False if they are corrupt, or if they can't know the folder because it was renamed.</param>
     public void Add(PartitionDirectoryEntry entry, LogOpenState known, bool hasCheckpoint, bool areCheckpointsSound)
     {
         var file = KeptLogFile.Read(directory.Disk, entry.Path);
@@ -67,19 +67,20 @@ internal sealed class KeptFolders(
         KeptTopic? topic = image.KeptTopics.Find(opening.TopicId);
         KeptPartition? state = topic?.FindReplica(name.Partition, services.NodeId);
         LogSettings ofTopic = topic is null ? settings.Of(image.Topics.Find(opening.TopicId)!.Name) : settings.Of(topic);
-        bool hasAllWrites = opening.CleanShutdown || opening.IsSameBoot || services.Partitions.FlushBeforeAck;
         bool hasOtherReplicas = state?.Replicas.Length > 1 || image.Topics.Partition(opening.TopicId, name.Partition)?.Replicas.Length > 1;
 
         // After a restore, a follower fetches from its log end offset, so a hole that is not noticed here would stay for good.
-        // A log that may be sealed as intact may become the leader's, so its recovery can't rely on other replicas for what it removes.
-        opening = opening with
-        {
-            DistrustsGaps = hasOtherReplicas && isRecoveryPointKnown,
-            HasOtherReplicas = hasOtherReplicas && !hasAllWrites,
-        };
+        opening = opening with { HasOtherReplicas = hasOtherReplicas, DistrustsGaps = hasOtherReplicas && isRecoveryPointKnown };
         using var log = PartitionLog.OpenAt(entry.Path, directory, name, ofTopic, opening, nowMs);
+        foreach (RecoveryLoss loss in log.RecoveryLosses) services.Log.RecordsLost(name, directory.Path, loss);
+
+        // Only a power cut can leave whole batches that must be removed. Otherwise, such batches may have been acknowledged.
+        bool isAfterPowerCut = !opening.CleanShutdown && !opening.IsSameBoot;
+        bool hasRemovedBatches = log.RecoveryLosses.Any(
+            static loss => loss.Kind == RecoveryLossKind.Removed && loss.EndOffset > loss.FirstOffset);
         var history = new LogHistory(
-            opening.HighWatermark, HasLostRecords: log.FirstLostOffset is not null, IsNew: false, MayLackWrites: !hasAllWrites,
+            opening.HighWatermark, HasLostRecords: log.FirstLostOffset is not null || (hasRemovedBatches && !isAfterPowerCut),
+            IsNew: false, MayLackWrites: isAfterPowerCut && !services.Partitions.FlushBeforeAck,
             IsOldCopy: state?.MayBeIn(services.NodeId, directory.Id) != true);
         KeptLogFile file = KeptLog.CreateSeal(log, history, state?.LeaderEpoch ?? -1);
         log.Close(clean: true);

@@ -83,8 +83,10 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
             case RebuildStep.Continue:
                 Later(() => Continue(rebuild));
                 break;
-            case RebuildStep.NeedsRecords:
-                Ask(rebuild, FindSources(), new Answers(rebuild.Wanted.FirstOffset));
+
+            // Once the topic is deleted, nobody can be asked. That must not count as the answer that nobody has the records.
+            case RebuildStep.NeedsRecords when State is { } state:
+                Ask(rebuild, FindSources(state), new Answers(rebuild.Wanted.FirstOffset));
                 break;
             case RebuildStep.Replace:
                 Replace(rebuild);
@@ -96,12 +98,9 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         }
     }
 
-    private Queue<int> FindSources()
-    {
-        if (State is not { } state) return [];
-        return new(state.Replicas.Where(id => id != context.Services.Peers.View.Current.NodeId)
+    private Queue<int> FindSources(PartitionImage state) =>
+        new(state.Replicas.Where(id => id != context.Services.Peers.View.Current.NodeId)
             .OrderByDescending(id => (id == context.LastSource, id == state.Leader, state.Isr.Contains(id))));
-    }
 
     private void Ask(SegmentRebuild rebuild, Queue<int> sources, Answers answers)
     {

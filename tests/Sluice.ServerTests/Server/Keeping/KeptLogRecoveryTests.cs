@@ -1,3 +1,5 @@
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Keeping;
@@ -74,6 +76,50 @@ public sealed class KeptLogRecoveryTests
         StartFollowerAndRestoreTopic();
 
         DamageScenes.AssertEqual(_cluster);
+    }
+
+    [Fact]
+    public void A_first_segment_that_is_lost_after_a_kill_is_fetched_again_after_a_restore()
+    {
+        WriteTwoSegments();
+        _follower.Kill();
+        DeleteSegment(_follower, baseOffset: 0);
+        _client.DeleteTopic(Topic);
+
+        StartFollowerAndRestoreTopic();
+
+        DamageScenes.AssertEqual(_cluster);
+    }
+
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("a torn write", true)]
+    [InlineData("the end of the first segment", false)]
+    [InlineData("the first segment", false)]
+    public void A_log_whose_broker_is_killed_in_the_deletion_is_intact_only_if_it_has_all_its_batches(string loss, bool isIntact)
+    {
+        WriteTwoSegments();
+        string keptFolder = KeptLog.PathOf(Replica(_follower).Log!.Directory, new(Topic, 0), _topicId);
+        _client.Send(ApiKey.DeleteTopics, 6, new DeleteTopicsRequest { Topics = [new() { Name = Topic }], TimeoutMs = 1_000 });
+        _cluster.WaitFor(() =>
+        {
+            _client.Pump();
+            return _cluster.Nodes.Leader!.Metadata!.Image.KeptTopics.Find(_topicId) is not null;
+        });
+        _follower.Kill();
+        if (loss == "the end of the first segment") Shorten(_follower, baseOffset: 0, batches: PerSegment - 1);
+        if (loss == "the first segment") DeleteSegment(_follower, baseOffset: 0);
+        if (loss == "a torn write")
+        {
+            byte[] active = Read(_follower, baseOffset: PerSegment);
+            using IDiskFile file = _follower.Disk.Open(PathOf(PerSegment), DiskOpenMode.ReadWrite);
+            file.WriteAt(active.Length, active.AsSpan(0, active.Length / 2));
+        }
+
+        _cluster.Start(_follower);
+
+        Assert.Equal(isIntact ? 0 : -1, KeptLogFile.Read(_follower.Disk, keptFolder)!.IntactInEpoch);
+        Assert.Equal(loss == "the end of the first segment" ? 1 : 0, _cluster.CountLines("does not continue in order there"));
     }
 
     private void WriteTwoSegments()
