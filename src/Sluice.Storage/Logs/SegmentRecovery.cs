@@ -240,8 +240,9 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
         var search = new SoundBatchSearch(lease, end) { NextOffset = NextOffset };
         if (!search.IsZeroFrom(size))
         {
+            // The first batch may be whole. No checksum covers its base offset, so it is reported as if it followed directly.
             int next = search.Find(size);
-            long endOffset = next < 0 ? NextOffset : search.EndOffsetFrom(next);
+            long endOffset = next < 0 ? NextOffset + search.CountOffsetsAt(size) : search.EndOffsetFrom(next);
             state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Removed, NextOffset, endOffset, lease.File.Length - size));
         }
 

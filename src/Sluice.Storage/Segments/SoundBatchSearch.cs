@@ -61,6 +61,10 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         }
     }
 
+    /// <summary>How many offsets the batch at a position spans, or 0 if it is incomplete or has a wrong checksum.</summary>
+    public long CountOffsetsAt(int position) =>
+        BatchAt(position) is { } batch && HasItsChecksum(batch) ? batch.LastOffset - batch.BaseOffset + 1 : 0;
+
     /// <summary>True if there are only zeros from a position on: space that was allocated ahead and never written.</summary>
     public bool IsZeroFrom(long position)
     {

@@ -74,7 +74,7 @@ internal sealed class KeptFolders(
         using var log = PartitionLog.OpenAt(entry.Path, directory, name, ofTopic, opening, nowMs);
         foreach (RecoveryLoss loss in log.RecoveryLosses) services.Log.RecordsLost(name, directory.Path, loss);
 
-        // Only a power cut can leave whole batches that must be removed. Otherwise, such batches may have been acknowledged.
+        // A power cut can leave whole batches after a hole. If there was no power cut, removed batches may have been acknowledged.
         bool isAfterPowerCut = !opening.CleanShutdown && !opening.IsSameBoot;
         bool hasRemovedBatches = log.RecoveryLosses.Any(
             static loss => loss.Kind == RecoveryLossKind.Removed && loss.EndOffset > loss.FirstOffset);

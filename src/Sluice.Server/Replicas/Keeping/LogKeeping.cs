@@ -23,7 +23,12 @@ internal sealed class LogKeeping(ReplicaServices services, Partition partition, 
     {
         _expected = ExpectedRecords.Recall(partition, leaderEpoch);
         bool needsCheckpoints;
-        using (log.Lock.EnterScope()) needsCheckpoints = log.LogStartOffset > 0 || log.CleanerOffset > 0 || log.SegmentCount > 1;
+        using (log.Lock.EnterScope())
+        {
+            // A copy of a compacted log may end with a batch after a gap. Only the high watermark confirms the offset of that batch.
+            bool mayHaveGaps = log.CleanerOffset > 0 || (log.Settings.IsCompact && log.LogEndOffset > 0);
+            needsCheckpoints = mayHaveGaps || log.LogStartOffset > 0 || log.SegmentCount > 1;
+        }
         if (needsCheckpoints) Try(log, () => KeptLogFile.Of(log).Write(log.Directory.Disk, log.Path));
     }
 

@@ -16,12 +16,11 @@ namespace Sluice.Tests.Server.Keeping;
 /// </summary>
 public sealed class KeptLogRecoveryTests
 {
-    private const int CheckpointIntervalMs = 60_000;
-
     private readonly DamagedCluster _cluster = new(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", "86400000"));
     private readonly SteppedClient _client;
     private readonly SteppedMember _follower;
     private readonly Uuid _topicId;
+    private readonly string _keptFolder;
     private string _folder = Folder;
 
     public KeptLogRecoveryTests()
@@ -30,7 +29,7 @@ public sealed class KeptLogRecoveryTests
         _client.AlterBrokers(SteppedRestores.Setting);
         _follower = _cluster.Replicas[1];
         _topicId = Replica(_follower).TopicId;
-        _cluster.Pass(CheckpointIntervalMs);
+        _keptFolder = KeptLog.PathOf(Replica(_follower).Log!.Directory, new(Topic, 0), _topicId);
     }
 
     [Theory]
@@ -96,19 +95,14 @@ public sealed class KeptLogRecoveryTests
     [InlineData("a torn write", true)]
     [InlineData("the end of the first segment", false)]
     [InlineData("the first segment", false)]
+    [InlineData("the offset of the last batch", false)]
     public void A_log_whose_broker_is_killed_in_the_deletion_is_intact_only_if_it_has_all_its_batches(string loss, bool isIntact)
     {
         WriteTwoSegments();
-        string keptFolder = KeptLog.PathOf(Replica(_follower).Log!.Directory, new(Topic, 0), _topicId);
-        _client.Send(ApiKey.DeleteTopics, 6, new DeleteTopicsRequest { Topics = [new() { Name = Topic }], TimeoutMs = 1_000 });
-        _cluster.WaitFor(() =>
-        {
-            _client.Pump();
-            return _cluster.Nodes.Leader!.Metadata!.Image.KeptTopics.Find(_topicId) is not null;
-        });
-        _follower.Kill();
+        KillFollowerInDeletion(() => _cluster.Nodes.Leader!.Metadata!.Image.KeptTopics.Find(_topicId) is not null);
         if (loss == "the end of the first segment") Shorten(_follower, baseOffset: 0, batches: PerSegment - 1);
         if (loss == "the first segment") DeleteSegment(_follower, baseOffset: 0);
+        if (loss == "the offset of the last batch") Flip(_follower, offset: PerSegment, position: 6);
         if (loss == "a torn write")
         {
             byte[] active = Read(_follower, baseOffset: PerSegment);
@@ -118,8 +112,40 @@ public sealed class KeptLogRecoveryTests
 
         _cluster.Start(_follower);
 
-        Assert.Equal(isIntact ? 0 : -1, KeptLogFile.Read(_follower.Disk, keptFolder)!.IntactInEpoch);
-        Assert.Equal(loss == "the end of the first segment" ? 1 : 0, _cluster.CountLines("does not continue in order there"));
+        Assert.Equal(isIntact ? 0 : -1, KeptLogFile.Read(_follower.Disk, _keptFolder)!.IntactInEpoch);
+        bool isTruncated = loss is "the end of the first segment" or "the offset of the last batch";
+        Assert.Equal(isTruncated ? 1 : 0, _cluster.CountLines("does not continue in order there"));
+    }
+
+    [Fact]
+    public void A_copy_of_a_compacted_log_keeps_its_last_batch_after_a_gap_if_its_broker_is_killed_before_the_seal()
+    {
+        foreach (int key in (int[])[0, 1, 1, 1, 1]) _cluster.WriteWithKey(key);
+        _cluster.Roll();
+        Assert.Equal(ErrorCode.None, _client.AlterTopic(Topic, ("min.compaction.lag.ms", "0")));
+        _cluster.WaitFor(() => _cluster.Replicas.All(static replica => Replica(replica).Log!.CleanerOffset == PerSegment));
+        _cluster.Restart(_follower, () => _follower.Disk.DeleteDirectory(Folder));
+        _cluster.WaitUntilSound();
+        _cluster.WaitFor(() => Replica(_follower).Log!.HighWatermark == PerSegment);
+        Assert.Equal((1, 0), (Replica(_follower).Log!.SegmentCount, Replica(_follower).Log!.CleanerOffset));
+        KillFollowerInDeletion(() => _follower.Disk.DirectoryExists(_keptFolder));
+        Assert.False(KeptLogFile.Read(_follower.Disk, _keptFolder) is { IsSealed: true });
+
+        _cluster.Start(_follower);
+
+        KeptLogFile seal = KeptLogFile.Read(_follower.Disk, _keptFolder)!;
+        Assert.Equal((PerSegment, 0), (seal.EndOffset, seal.IntactInEpoch));
+    }
+
+    private void KillFollowerInDeletion(Func<bool> isMoment)
+    {
+        _client.Send(ApiKey.DeleteTopics, 6, new DeleteTopicsRequest { Topics = [new() { Name = Topic }], TimeoutMs = 1_000 });
+        _cluster.WaitFor(() =>
+        {
+            _client.Pump();
+            return isMoment();
+        });
+        _follower.Kill();
     }
 
     private void WriteTwoSegments()
@@ -135,9 +161,8 @@ public sealed class KeptLogRecoveryTests
         if (isFolderRenamed)
         {
             // These are the steps of a deletion that come before the flush.
-            var log = Replica(_follower).Log!;
-            _folder = KeptLog.PathOf(log.Directory, log.Partition, _topicId);
-            KeptLogFile.Of(log).Write(_follower.Disk, Folder);
+            KeptLogFile.Of(Replica(_follower).Log!).Write(_follower.Disk, Folder);
+            _folder = _keptFolder;
         }
         _follower.Crash(CrashPolicies.KeepAll);
         if (isFolderRenamed) _follower.Disk.Rename(Folder, _folder);
