@@ -10,7 +10,7 @@ namespace Sluice.Replication.Raft;
 internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
 {
     private Instant _leaderGone = Instant.Never;
-    private bool _hasAvoidedLeader; // with the last fetch
+    private int _lastFetchTarget = QuorumState.NoLeader;
 
     public override RaftRoleKind Kind => RaftRoleKind.Observer;
 
@@ -31,24 +31,26 @@ internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
 
     protected override void OnLeaderResponded(in RaftStep step) => _leaderGone = step.Now.PlusMs(Node.Settings.FetchTimeoutMs);
 
-    /// <summary>A fetch that avoided the leader doesn't count, or voters that are gone could keep it from being asked.</summary>
+    /// <summary>
+    /// A fetch from another voter doesn't count, or voters that are gone could keep the leader from being asked. A fetch from the address
+    /// of a server does count, because that address may be the leader's.
+    /// </summary>
     protected override void OnFetchLost(Instant now)
     {
-        if (Node.LeaderId >= 0 && !_hasAvoidedLeader) Node.SilentLeader = (Node.LeaderId, now.PlusMs(Node.Settings.FetchTimeoutMs));
+        bool mayHaveAskedLeader = _lastFetchTarget == Node.LeaderId || _lastFetchTarget <= RaftSettings.FirstServerId;
+        if (Node.LeaderId >= 0 && mayHaveAskedLeader) Node.SilentLeader = (Node.LeaderId, now.PlusMs(Node.Settings.FetchTimeoutMs));
     }
 
-    protected override int ChooseFetchTarget(Instant now)
+    protected override int ChooseFetchTarget(Instant now) => _lastFetchTarget = FindFetchTarget(now);
+
+    private int FindFetchTarget(Instant now)
     {
-        _hasAvoidedLeader = false;
         if (Node.LeaderId >= 0 && Node.LeaderId != Node.Local.Id && now < _leaderGone) return Node.LeaderId;
 
         // The other voters are electing a successor now. A fetch from the silent leader would cost another timeout, and a broker with a
         // short session would be fenced meanwhile. The addresses of the servers are left out too, because one of them is the leader's.
         if (Node.SilentLeader is { } silent && now < silent.Until && Node.Voters.Without(silent.Id) is { Count: > 0 } others)
-        {
-            _hasAvoidedLeader = true;
             return others.All[(int)(Node.NextRandom() % (ulong)others.Count)].Key.Id;
-        }
 
         int voters = Node.Voters.Count;
         int known = voters + Node.Settings.ServerCount;

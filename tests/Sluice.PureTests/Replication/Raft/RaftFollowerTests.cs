@@ -286,7 +286,7 @@ public sealed class RaftFollowerTests
         voter.Pass(20_000);
 
         Assert.Equal(asked, voter.FetchTargets);
-        Assert.Equal(leader == -1, voter.Node.SilentLeader is null);
+        Assert.Equal(asked.Contains(leader), voter.Node.SilentLeader is not null);
     }
 
     [Fact]
@@ -308,6 +308,24 @@ public sealed class RaftFollowerTests
             voter.Effects.Clear();
             voter.Pass(ms);
             return voter.FetchTargets;
+        }
+    }
+
+    [Fact]
+    public void An_observer_does_not_blame_the_leader_for_a_fetch_that_another_voter_leaves_unanswered()
+    {
+        RaftSettings settings = VoterSetup.Defaults with { RequestTimeoutMs = 100, ServerCount = 0 };
+        var voter = new LoneVoter(new VoterSetup { Voters = [0, 3], Settings = settings }.Following(0));
+
+        // Nobody responds, so each step loses the last fetch and sends the next one.
+        for (int step = 0; step < 500; step++)
+        {
+            int target = voter.FetchTargets.Single();
+            voter.Effects.Clear();
+            voter.Pass(settings.RequestTimeoutMs);
+
+            bool isBlamed = voter.Node.SilentLeader?.Until == voter.Now.PlusMs(settings.FetchTimeoutMs);
+            Assert.Equal(target == 0, isBlamed);
         }
     }
 
