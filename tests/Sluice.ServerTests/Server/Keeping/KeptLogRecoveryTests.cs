@@ -1,5 +1,7 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Keeping;
@@ -135,6 +137,44 @@ public sealed class KeptLogRecoveryTests
 
         KeptLogFile seal = KeptLogFile.Read(_follower.Disk, _keptFolder)!;
         Assert.Equal((PerSegment, 0), (seal.EndOffset, seal.IntactInEpoch));
+    }
+
+    [Fact]
+    public void A_repair_does_not_give_up_doubted_offsets_because_their_topic_is_deleted()
+    {
+        WriteTwoSegments();
+        _cluster.Stop(_follower);
+        DeleteSegment(_follower, baseOffset: 0);
+        ForgetFirstSegmentInInventory();
+        _follower.Start();
+        _follower.Process!.Held = static lane => lane == "cleaner-0"; // the repair begins, and waits for the cleaner
+        _cluster.WaitFor(() => _follower.IsServing);
+        Assert.Equal([new DamagedRange(0, PerSegment, IsCertain: false)], Replica(_follower).Log!.Damage);
+
+        // The deletion cancels the repair only after housekeeping has written the checkpoints. Until then, it runs without its topic.
+        _follower.Process.Held = static lane => lane is "cleaner-0" or "housekeeping";
+        _client.DeleteTopic(Topic);
+        _cluster.WaitFor(() => _follower.Broker!.View.Topics.Find(Topic) is null);
+        _follower.Process.Held = static lane => lane == "housekeeping";
+        _follower.RunUntilIdle();
+        _follower.Process.Held = null;
+        _cluster.WaitFor(() => KeptLogFile.Read(_follower.Disk, _keptFolder) is { IsSealed: true });
+
+        Assert.Equal(-1, KeptLogFile.Read(_follower.Disk, _keptFolder)!.IntactInEpoch);
+        _cluster.WaitFor(() => _client.TryRestore(_topicId, Topic) == ErrorCode.None);
+        _cluster.WaitUntilSound();
+        DamageScenes.AssertEqual(_cluster);
+    }
+
+    /// <summary>The start can then only doubt the missing offsets, and a repair gives them up if no other replica has them.</summary>
+    private void ForgetFirstSegmentInInventory()
+    {
+        const string inventory = $"{Folder}/{InventoryFile.Name}";
+        foreach (string line in NumberLine.ReadFile(_follower.Disk, inventory).Split('\n'))
+        {
+            if (line.Split(' ') is [_, "start" or "closed", ..] or [_, "segment", "0", ..])
+                DamageScenes.Replace(_follower, inventory, $"{line}\n", "");
+        }
     }
 
     private void KillFollowerInDeletion(Func<bool> isMoment)
