@@ -11,6 +11,7 @@ internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
 {
     private Instant _leaderGone = Instant.Never;
     private int _lastFetchTarget = QuorumState.NoLeader;
+    private (int Id, Instant Until)? _silentTarget;
 
     public override RaftRoleKind Kind => RaftRoleKind.Observer;
 
@@ -31,14 +32,12 @@ internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
 
     protected override void OnLeaderResponded(in RaftStep step) => _leaderGone = step.Now.PlusMs(Node.Settings.FetchTimeoutMs);
 
-    /// <summary>
-    /// A fetch from another voter doesn't count, or voters that are gone could keep the leader from being asked. A fetch from the address
-    /// of a server does count, because that address may be the leader's.
-    /// </summary>
+    /// <summary>The leader is blamed only for its own fetches, or voters that are gone could keep it from being asked.</summary>
     protected override void OnFetchLost(Instant now)
     {
-        bool mayHaveAskedLeader = _lastFetchTarget == Node.LeaderId || _lastFetchTarget <= RaftSettings.FirstServerId;
-        if (Node.LeaderId >= 0 && mayHaveAskedLeader) Node.SilentLeader = (Node.LeaderId, now.PlusMs(Node.Settings.FetchTimeoutMs));
+        Instant until = now.PlusMs(Node.Settings.FetchTimeoutMs);
+        _silentTarget = (_lastFetchTarget, until);
+        if (Node.LeaderId >= 0 && _lastFetchTarget == Node.LeaderId) Node.SilentLeader = (Node.LeaderId, until);
     }
 
     protected override int ChooseFetchTarget(Instant now) => _lastFetchTarget = FindFetchTarget(now);
@@ -47,16 +46,27 @@ internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
     {
         if (Node.LeaderId >= 0 && Node.LeaderId != Node.Local.Id && now < _leaderGone) return Node.LeaderId;
 
+        // Each fetch from a node that hangs costs a timeout, so that node must not be drawn several times in a row.
+        List<int> targets = ListFetchTargets(now);
+        if (targets.Count > 1 && _silentTarget is { } silent && now < silent.Until) targets.Remove(silent.Id);
+        return targets.Count == 0 ? Node.LeaderId : targets[(int)(Node.NextRandom() % (ulong)targets.Count)];
+    }
+
+    private List<int> ListFetchTargets(Instant now)
+    {
+        List<int> targets = [];
+        foreach (Voter voter in Node.Voters.All) targets.Add(voter.Key.Id);
+
         // The other voters are electing a successor now. A fetch from the silent leader would cost another timeout, and a broker with a
         // short session would be fenced meanwhile. The addresses of the servers are left out too, because one of them is the leader's.
-        if (Node.SilentLeader is { } silent && now < silent.Until && Node.Voters.Without(silent.Id) is { Count: > 0 } others)
-            return others.All[(int)(Node.NextRandom() % (ulong)others.Count)].Key.Id;
+        if (Node.SilentLeader is { } silent && now < silent.Until && targets.Exists(id => id != silent.Id))
+        {
+            targets.Remove(silent.Id);
+            return targets;
+        }
 
-        int voters = Node.Voters.Count;
-        int known = voters + Node.Settings.ServerCount;
-        if (known == 0) return Node.LeaderId;
-        int any = (int)(Node.NextRandom() % (ulong)known);
-        return any < voters ? Node.Voters.All[any].Key.Id : RaftSettings.FirstServerId - (any - voters);
+        for (int server = 0; server < Node.Settings.ServerCount; server++) targets.Add(RaftSettings.FirstServerId - server);
+        return targets;
     }
 
     /// <summary>Joins the quorum, if the settings say so. A former disk of this node has to leave it first.</summary>

@@ -314,7 +314,7 @@ public sealed class RaftFollowerTests
     [Fact]
     public void An_observer_does_not_blame_the_leader_for_a_fetch_that_another_voter_leaves_unanswered()
     {
-        RaftSettings settings = VoterSetup.Defaults with { RequestTimeoutMs = 100, ServerCount = 0 };
+        RaftSettings settings = VoterSetup.Defaults with { RequestTimeoutMs = 100, ServerCount = 2 };
         var voter = new LoneVoter(new VoterSetup { Voters = [0, 3], Settings = settings }.Following(0));
 
         // Nobody responds, so each step loses the last fetch and sends the next one.
@@ -326,6 +326,24 @@ public sealed class RaftFollowerTests
 
             bool isBlamed = voter.Node.SilentLeader?.Until == voter.Now.PlusMs(settings.FetchTimeoutMs);
             Assert.Equal(target == 0, isBlamed);
+        }
+    }
+
+    [Fact]
+    public void An_observer_asks_another_node_after_a_lost_fetch()
+    {
+        RaftSettings settings = VoterSetup.Defaults with { RequestTimeoutMs = 100, ServerCount = 2 };
+        var voter = new LoneVoter(new VoterSetup { Voters = [0, 3, 4], Settings = settings }.Following(0));
+        voter.Pass(settings.FetchTimeoutMs);
+
+        int lost = 0;
+        for (int step = 0; step < 500; step++)
+        {
+            voter.Effects.Clear();
+            voter.Pass(settings.RequestTimeoutMs);
+
+            Assert.NotEqual(lost, voter.FetchTargets.Single());
+            lost = voter.FetchTargets.Single();
         }
     }
 
