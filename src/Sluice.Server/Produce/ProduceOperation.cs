@@ -174,10 +174,6 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             result.Refuse(batch.Error, ReusedSequences);
             result.LogStartOffset = -1;
         }
-        else if (batch.IsDuplicate && batch.Header.IsTransactional && MayLackMarker(outcome))
-        {
-            result.Refuse(ErrorCode.NotLeaderOrFollower);
-        }
         else if (batch.Error == ErrorCode.PolicyViolation && result.ProblemsUnlessDuplicate is { } problems)
         {
             RefuseRecords(ref result, batch.Error, problems);
@@ -188,6 +184,10 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             bool isOvertaken = batch.Error == ErrorCode.InvalidTxnState && batch.Header.IsTransactional;
             string? message = batch.Error == ErrorCode.NotEnoughReplicas && batch.NeedsKnownProducer ? BatchOrder.Refusal : null;
             result.Refuse(isOvertaken ? ErrorCode.NotEnoughReplicas : batch.Error, message);
+        }
+        else if (batch.IsDuplicate && batch.Header.IsTransactional && MayLackMarker(outcome))
+        {
+            result.Refuse(ErrorCode.NotLeaderOrFollower);
         }
         else
         {
@@ -243,7 +243,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
 
     /// <summary>
     /// A leader that has been replaced doesn't know that the transaction of a batch has ended, and no follower has to confirm a duplicate.
-    /// Only the old protocol uses an epoch for several transactions.
+    /// Only the old protocol uses an epoch for several transactions. The batch must have no error: a refused append has no leader.
     /// </summary>
     private bool MayLackMarker(in AppendOutcome outcome) => !outcome.HasLease && outcome.Leader!.InSync.Committed.Length > 1
         && Context.ApiVersion < ProduceVerification.FirstVersionThatAdds;

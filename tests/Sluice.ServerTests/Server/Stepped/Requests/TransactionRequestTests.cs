@@ -153,6 +153,26 @@ public sealed class TransactionRequestTests
     }
 
     [Fact]
+    public void A_duplicate_gets_a_retriable_error_if_the_leadership_ends_while_the_next_batch_is_written()
+    {
+        _client.Ask(_producer.Produce("t", 0, 0, "a"));
+        Partition partition = _node.Node!.View.Topics.Find("t")![0]!;
+        _client.Send(ApiKey.Produce, 12, _producer.Produce("t", 0, 0, "a"));
+        _client.Send(ApiKey.Produce, 12, _producer.Produce("t", 0, 1, "b"));
+        _node.Disk.Interleave = () =>
+        {
+            _node.Disk.Interleave = null;
+            partition.OnDirectoryOffline(new WakeList());
+        };
+
+        for (int i = 0; i < 2; i++)
+        {
+            ProduceResponse response = _client.Receive<ProduceResponse>(ApiKey.Produce, 12);
+            Assert.Equal(ErrorCode.NotLeaderOrFollower, (ErrorCode)response.Responses[0].PartitionResponses[0].ErrorCode);
+        }
+    }
+
+    [Fact]
     public void A_transaction_ends_although_one_of_its_topics_was_deleted()
     {
         _client.CreateTopic("gone");
