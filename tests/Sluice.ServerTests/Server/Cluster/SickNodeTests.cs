@@ -359,6 +359,38 @@ public sealed class SickNodeTests
     }
 
     [Fact]
+    public void Pauses_of_a_machine_that_runs_all_nodes_accuse_no_node()
+    {
+        var cluster = new SickCluster();
+
+        for (int pause = 0; pause < 3; pause++)
+        {
+            cluster.Nodes.Time.Advance(1_100_000_000);
+            cluster.RunFor(1_000);
+        }
+        cluster.RunFor(10_000);
+
+        Assert.DoesNotContain(cluster.Nodes.Log.Lines, line => line.Contains("node-paused", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_node_that_is_paused_again_and_again_is_named()
+    {
+        var cluster = new SickCluster();
+
+        for (int pause = 0; pause < 3; pause++)
+        {
+            cluster.Sick.Process!.IsPaused = true;
+            cluster.RunFor(1_100);
+            cluster.Sick.Process.IsPaused = false;
+            cluster.RunFor(1_000);
+        }
+        cluster.RunFor(1_000);
+
+        Assert.All(cluster.Nodes.Members, node => Assert.Equal([$"node-paused {cluster.Sick.Id}"], SickCluster.AskForFindings(node)));
+    }
+
+    [Fact]
     public void A_new_broker_gets_no_replicas_until_its_peers_reach_it()
     {
         var nodes = new SteppedCluster(4, seed: 1, rolesOf: id => id == 4 ? ProcessRoles.Broker : ClusterFixture.Combined);
