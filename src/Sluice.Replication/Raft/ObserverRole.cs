@@ -46,7 +46,7 @@ internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
     {
         if (Node.LeaderId >= 0 && Node.LeaderId != Node.Local.Id && now < _leaderGone) return Node.LeaderId;
 
-        // Each fetch from a node that hangs costs a timeout, so that node must not be drawn several times in a row.
+        // Each fetch from a node that hangs costs a timeout, so the id or address that was silent last is not drawn again at once.
         List<int> targets = ListFetchTargets(now);
         if (targets.Count > 1 && _silentTarget is { } silent && now < silent.Until) targets.Remove(silent.Id);
         return targets.Count == 0 ? Node.LeaderId : targets[(int)(Node.NextRandom() % (ulong)targets.Count)];
