@@ -85,7 +85,8 @@ internal sealed class ClusterTiering(ClusterWorld world)
             Dictionary<long, (int Epoch, uint Crc)> batches = [];
             foreach (SteppedMember broker in world.Brokers)
             {
-                if (broker.Broker!.View.Topics.Find(partition.Topic)?[partition.Index]?.Log is not { } log) continue;
+                if (broker.Broker!.View.Topics.Find(partition.Topic)?[partition.Index] is not { Log: { } log } replica) continue;
+                if (log.BeginsRemotely) replica.Services.Tiering!.Open(replica); // as a fetch does, if the topic was restored just now
                 if (!partition.Model.HasRetention && log.LogStartOffset > partition.Model.DeletedUpTo)
                     throw new ViolationException("lost-write", $"{log.Partition} on {broker.Id} begins at {log.LogStartOffset}");
                 TieredReplicas.Compare(log, broker.Id, batches);
