@@ -80,18 +80,28 @@ internal sealed class StartCheck(LogState state, LogFacts facts, LocalStartFile?
         {
             // Deleted records come back if the checkpoint of the log start is lost. So no gap may stay between them.
             if (listed.EndOffset <= facts.LogStartOffset && _segments.FloorIndex(listed.BaseOffset) < 0) continue;
-            LogSegment segment = GetOrAddEmpty(listed.BaseOffset);
-            segment.Listed = listed;
-            CompareAborted(segment, listed);
-            LogFile file = segment.SizeBytes < listed.SizeBytes ? LogFile.Shorter : LogFile.AsListed;
-            if (Decide(FileRules, (file, Offsets.Flushed, Tail.Unread)) == RecoveryAction.Fetch) state.Damage.OnEndLost(segment);
+            Compare(GetOrAddEmpty(listed.BaseOffset), listed);
+        }
+
+        if (_segments.Count == 0) return;
+        if (facts.Shutdown == Shutdown.Clean && _file.Closed?.Active is { } active && _segments.Active.BaseOffset == active.BaseOffset)
+        {
+            // The recovery notices a shortened file by its end offset, unless a corrupt offset makes up for the lost batches.
+            bool hidesLoss = _segments.Active.SizeBytes < active.SizeBytes && _segments.Active.ReadEndOfWholeBatches() == active.EndOffset;
+            if (hidesLoss) Compare(_segments.Active, active);
+            else CompareAborted(_segments.Active, active);
         }
 
         // A listed segment has a successor. Without it, the offset of the last batch would say where the loss begins, and may be damaged.
-        if (_segments.Count == 0) return;
         if (_segments.Active.Listed is { } last && last.EndOffset > last.BaseOffset) GetOrAddEmpty(last.EndOffset);
-        if (facts.Shutdown == Shutdown.Clean && _file.Closed?.Active is { } active && _segments.Active.BaseOffset == active.BaseOffset)
-            CompareAborted(_segments.Active, active);
+    }
+
+    private void Compare(LogSegment segment, ListedSegment listed)
+    {
+        segment.Listed = listed;
+        CompareAborted(segment, listed);
+        LogFile file = segment.SizeBytes < listed.SizeBytes ? LogFile.Shorter : LogFile.AsListed;
+        if (Decide(FileRules, (file, Offsets.Flushed, Tail.Unread)) == RecoveryAction.Fetch) state.Damage.OnEndLost(segment);
     }
 
     /// <summary>Indexes without a log file show that it was lost, or are left over from a segment that was being deleted.</summary>

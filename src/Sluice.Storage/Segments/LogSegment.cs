@@ -193,6 +193,13 @@ internal sealed partial class LogSegment
         return scan.Position == SizeBytes && next > BaseOffset;
     }
 
+    /// <summary>Returns the offset behind the last whole batch, without trusting the index, or the base offset if there is none.</summary>
+    public long ReadEndOfWholeBatches()
+    {
+        using var lease = Log.Acquire();
+        return BatchScan.ReadEndOffset(lease, SizeBytes) ?? BaseOffset;
+    }
+
     /// <summary>Returns the offset behind the last batch but one, or the base offset if there is no such batch.</summary>
     public long ReadEndBeforeLastBatch()
     {

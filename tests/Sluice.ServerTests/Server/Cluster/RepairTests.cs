@@ -31,6 +31,11 @@ public sealed class RepairTests
         ["an offset grows by one"] = static one => Flip(one, 6, position: 7),
         ["an offset shrinks"] = static one => Flip(one, 7, position: 7),
         ["the last offset of a segment grows"] = static one => Flip(one, 9, position: 5),
+        ["the last segment is shortened, and the batch that is left moves to its end"] = static one =>
+        {
+            Flip(one, 16, position: 7);
+            Shorten(one, 15, batches: 2);
+        },
         ["a length changes"] = static one => Flip(one, 7, position: 11, bit: 2),
         ["a leader epoch changes"] = static one => Flip(one, 7, position: 15, bit: 3),
         ["the first segment and the inventory are deleted"] = static one => DeleteWithInventory(one, 0),
