@@ -174,6 +174,10 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             result.Refuse(batch.Error, ReusedSequences);
             result.LogStartOffset = -1;
         }
+        else if (DependsOnNewestBatches(batch) && MayBeReplaced(outcome))
+        {
+            result.Refuse(ErrorCode.NotLeaderOrFollower);
+        }
         else if (batch.Error == ErrorCode.PolicyViolation && result.ProblemsUnlessDuplicate is { } problems)
         {
             RefuseRecords(ref result, batch.Error, problems);
@@ -184,10 +188,6 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             bool isOvertaken = batch.Error == ErrorCode.InvalidTxnState && batch.Header.IsTransactional;
             string? message = batch.Error == ErrorCode.NotEnoughReplicas && batch.NeedsKnownProducer ? BatchOrder.Refusal : null;
             result.Refuse(isOvertaken ? ErrorCode.NotEnoughReplicas : batch.Error, message);
-        }
-        else if (batch.IsDuplicate && batch.Header.IsTransactional && MayLackMarker(outcome))
-        {
-            result.Refuse(ErrorCode.NotLeaderOrFollower);
         }
         else
         {
@@ -242,11 +242,15 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     public void Read(ref WireReader reader, short version) => throw new NotSupportedException("A produce operation only writes responses.");
 
     /// <summary>
-    /// A leader that has been replaced doesn't know that the transaction of a batch has ended, and no follower has to confirm a duplicate.
-    /// Only the old protocol uses an epoch for several transactions. The batch must have no error: a refused append has no leader.
+    /// Returns true for a result that no follower confirms, and that is wrong if the log lacks what a new leader has appended. After a gap
+    /// in its sequence numbers, a producer may send written records again with a new epoch. And a batch may only look like a duplicate
+    /// because the marker of its transaction is missing: the old protocol uses an epoch for several transactions.
     /// </summary>
-    private bool MayLackMarker(in AppendOutcome outcome) => !outcome.HasLease && outcome.Leader!.InSync.Committed.Length > 1
-        && Context.ApiVersion < ProduceVerification.FirstVersionThatAdds;
+    private bool DependsOnNewestBatches(in BatchAppend batch) => batch.Error == ErrorCode.OutOfOrderSequenceNumber
+        || (batch is { Error: ErrorCode.None, IsDuplicate: true, Header.IsTransactional: true }
+            && Context.ApiVersion < ProduceVerification.FirstVersionThatAdds);
+
+    private static bool MayBeReplaced(in AppendOutcome outcome) => outcome is { HasLease: false, Leader.InSync.Committed.Length: > 1 };
 
     /// <summary>
     /// A leader without its lease may have been replaced. Followers that read the object store are always a round behind, which each

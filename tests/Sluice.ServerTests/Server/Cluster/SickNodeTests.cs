@@ -62,6 +62,28 @@ public sealed class SickNodeTests
     }
 
     [Fact]
+    public void A_leader_that_was_paused_until_it_was_replaced_does_not_call_a_sequence_out_of_order()
+    {
+        var cluster = new SickCluster();
+        int partition = cluster.PartitionLedBy(cluster.Sick);
+        Assert.Equal(ErrorCode.None, Produce(cluster.Sick, sequence: 0));
+        cluster.Sick.Process!.IsPaused = true;
+        cluster.WaitUntilSickNodeHasNoRoles(DemotedWithinMs);
+        cluster.RunFor(100);
+        SteppedMember successor = cluster.Others.Single(other => other.Id == cluster.Partitions.ElementAt(partition).Leader);
+        Assert.Equal(ErrorCode.None, Produce(successor, sequence: 1));
+
+        cluster.Sick.Process.Held = lane => lane is "vitals" or "metadata";
+        cluster.Sick.Process.IsPaused = false;
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Produce(cluster.Sick, sequence: 2));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Produce(successor, sequence: 3));
+
+        ErrorCode Produce(SteppedMember broker, int sequence) =>
+            (ErrorCode)broker.Connect().Produce(SickCluster.Topic, partition, Batches.Idempotent(5, 0, sequence, "a")).ErrorCode;
+    }
+
+    [Fact]
     [TakesEffect("sluice.demotion.hold.ms")]
     public void A_broker_that_has_recovered_serves_again_and_rejoins_after_the_hold_down_time()
     {
