@@ -174,7 +174,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             result.Refuse(batch.Error, ReusedSequences);
             result.LogStartOffset = -1;
         }
-        else if (DependsOnNewestBatches(batch) && MayBeReplaced(outcome))
+        else if (MayBeOutdated(batch, outcome))
         {
             result.Refuse(ErrorCode.NotLeaderOrFollower);
         }
@@ -246,11 +246,15 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     /// in its sequence numbers, a producer may send written records again with a new epoch. And a batch may only look like a duplicate
     /// because the marker of its transaction is missing: the old protocol uses an epoch for several transactions.
     /// </summary>
-    private bool DependsOnNewestBatches(in BatchAppend batch) => batch.Error == ErrorCode.OutOfOrderSequenceNumber
-        || (batch is { Error: ErrorCode.None, IsDuplicate: true, Header.IsTransactional: true }
-            && Context.ApiVersion < ProduceVerification.FirstVersionThatAdds);
+    private bool MayBeOutdated(in BatchAppend batch, in AppendOutcome outcome)
+    {
+        if (outcome.HasLease || outcome.Leader?.InSync is null or { Committed.Length: 1, IsPending: false }) return false;
 
-    private static bool MayBeReplaced(in AppendOutcome outcome) => outcome is { HasLease: false, Leader.InSync.Committed.Length: > 1 };
+        // A drained leader may have to lead for long, and its producers need the error to get past a real gap.
+        if (batch.Error == ErrorCode.OutOfOrderSequenceNumber) return !outcome.IsMetadataConfirmed;
+        return batch is { Error: ErrorCode.None, IsDuplicate: true, Header.IsTransactional: true }
+            && Context.ApiVersion < ProduceVerification.FirstVersionThatAdds;
+    }
 
     /// <summary>
     /// A leader without its lease may have been replaced. Followers that read the object store are always a round behind, which each

@@ -14,6 +14,7 @@ internal sealed class NodeStanding
     private const long Unknown = long.MinValue;
 
     private long _leaseEndNs = Instant.Never.Nanoseconds;
+    private volatile bool _isLeaving;
     private long _agreedLeadMs = Unknown;
     private long _earliestLeadMs = Unknown;
     private volatile bool _isRefusingClients;
@@ -76,10 +77,18 @@ internal sealed class NodeStanding
     /// <summary>Leaves out the sick brokers while no controller would ever restore them.</summary>
     public DemotedBrokers InForce(DemotedBrokers named) => IsControllerOlder ? named.WithoutSick() : named;
 
-    public void SetLeaseEnd(Instant end) => Volatile.Write(ref _leaseEndNs, end.Nanoseconds);
+    /// <summary>A node that is about to lose its roles has no lease, although its metadata is confirmed until the end.</summary>
+    public void SetLeaseEnd(Instant end, bool isLeaving = false)
+    {
+        _isLeaving = isLeaving;
+        Volatile.Write(ref _leaseEndNs, end.Nanoseconds);
+    }
+
+    /// <summary>Returns true if the peers have recently confirmed that this node's metadata is current.</summary>
+    public bool IsMetadataConfirmed(Instant now) => now.Nanoseconds < Volatile.Read(ref _leaseEndNs);
 
     /// <summary>Returns true if no other broker can have taken over a partition that this node thinks it leads.</summary>
-    public bool HasLease(Instant now) => now.Nanoseconds < Volatile.Read(ref _leaseEndNs);
+    public bool HasLease(Instant now) => IsMetadataConfirmed(now) && !_isLeaving;
 
     /// <summary>
     /// Returns the wall-clock time by which things expire: this node's own, unless that is ahead of the majority. Without a majority, the

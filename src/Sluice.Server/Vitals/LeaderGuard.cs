@@ -49,8 +49,8 @@ internal sealed class LeaderGuard(VitalsServices services, PeerLinks links, IRea
 
         // A leader that is about to lose its roles would acknowledge records that its successor never gets.
         bool isLeaving = brokers.Count > 0 && (IsSuspected || view.Demoted.Contains(NodeId));
-        Instant leaseEnd = isLeaving ? default : LeaseRules.FindLeaseEnd(voters, brokers, areAllBrokers: links.ReachAllBrokers);
-        services.Standing.SetLeaseEnd(isOn ? leaseEnd : Instant.Never);
+        Instant leaseEnd = LeaseRules.FindLeaseEnd(voters, brokers, areAllBrokers: links.ReachAllBrokers);
+        services.Standing.SetLeaseEnd(isOn ? leaseEnd : Instant.Never, isOn && isLeaving);
 
         bool knowsDemotion = view.Demoted.Contains(NodeId);
         IsToldReplaced =

@@ -254,6 +254,7 @@ internal sealed partial class Partition
             HasRolled: log.SegmentCount != segments, leader.HasEnoughInSync)
         {
             HasLease = Services.Standing.HasLease(writtenAt),
+            IsMetadataConfirmed = Services.Standing.IsMetadataConfirmed(writtenAt),
         };
     }
 

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Transports.Memory;
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
@@ -77,6 +78,8 @@ public sealed class SickNodeTests
         cluster.Sick.Process.IsPaused = false;
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, Produce(cluster.Sick, sequence: 2));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Produce(successor, sequence: 3));
+        successor.Broker!.View.Standing.SetLeaseEnd(Instant.Never, isLeaving: true);
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Produce(successor, sequence: 3));
 
         ErrorCode Produce(SteppedMember broker, int sequence) =>
