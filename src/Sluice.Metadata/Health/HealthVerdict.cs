@@ -60,25 +60,24 @@ internal sealed record HealthVerdict(HealthSurvey Survey, ImmutableArray<Diagnos
     public bool IsHealthy(int nodeId) => Survey.Vitals.ContainsKey(nodeId) && FindHarm(nodeId) is null && !Stopping.Contains(nodeId);
 
     /// <summary>
-    /// Only the worst impact counts. If a second broker is even suspected of it, the trouble may be everywhere, and a demotion would only
-    /// move the load.
+    /// Only the worst confirmed impact counts. If a second broker is even suspected of as much, the trouble may be everywhere, and a
+    /// demotion would only move the load.
     /// </summary>
     private static Diagnosis? FindOutlier(HealthSurvey survey, List<Diagnosis> found)
     {
         if (!survey.DoAllNodesReport) return null;
         List<Diagnosis> candidates = found.FindAll(diagnosis => diagnosis.Impact != Impact.None && MayHaveRoles(diagnosis.NodeId));
-        if (candidates.Count == 0) return null;
+        Diagnosis? worst = candidates.Where(static diagnosis => diagnosis.IsConfirmed).MaxBy(static diagnosis => diagnosis.Impact);
+        if (worst is null) return null;
 
-        Impact worstImpact = candidates.Max(static diagnosis => diagnosis.Impact);
-        List<Diagnosis> worst = candidates.FindAll(diagnosis => diagnosis.Impact == worstImpact);
-        int suspect = worst[0].NodeId;
-        if (worst.Exists(diagnosis => diagnosis.NodeId != suspect)) return null;
+        int suspect = worst.NodeId;
+        if (candidates.Exists(diagnosis => diagnosis.NodeId != suspect && diagnosis.Impact >= worst.Impact)) return null;
 
         // Otherwise a lasting threat and a sickness that comes and goes would take turns.
-        if (worstImpact == Impact.Threatens && survey.Demoted.Sick.Any(id => id != suspect && MayHaveRoles(id))) return null;
+        if (worst.Impact == Impact.Threatens && survey.Demoted.Sick.Any(id => id != suspect && MayHaveRoles(id))) return null;
 
         bool hasPeer = survey.Image.Cluster.Brokers.Keys.Any(id => id != suspect && MayHaveRoles(id));
-        return hasPeer ? worst.Find(static diagnosis => diagnosis.IsConfirmed) : null;
+        return hasPeer ? worst : null;
 
         bool MayHaveRoles(int nodeId) =>
             survey.IsActiveBroker(nodeId) && !survey.Demoted.Drained.Contains(nodeId)

@@ -29,6 +29,10 @@ public sealed class HealthVerdictTests
             survey => survey.Unfinished(2, IoKind.Write, 2_500).With(3, vitals => vitals.ClockOffsetMs = DayMs),
             "2 DiskStalled, 3 ClockWrong", 2),
         ["one disk is slow"] = (survey => survey.Writes(1, 1).Writes(2, 200).Writes(3, 2), "2 DiskSlow", 2),
+        ["a slow disk also begins to stall"] = (
+            survey => survey.Writes(1, 1).Writes(2, 400).Writes(3, 2).Unfinished(2, IoKind.Write, 1_000), "2 DiskSlow", 2),
+        ["another node begins to stall beside a slow disk"] = (
+            survey => survey.Writes(1, 1).Writes(2, 400).Writes(3, 2).Unfinished(3, IoKind.Write, 1_000), "2 DiskSlow", null),
         ["all disks are slow"] = (survey => survey.Writes(1, 150).Writes(2, 400).Writes(3, 90), "", null),
         ["one disk is busy"] = (survey => survey.Writes(1, 1).Writes(2, 200, bytesPerSecond: 100 << 20), "", null),
         ["a slow disk takes no more than its peers"] = (
