@@ -164,6 +164,17 @@ internal sealed class SegmentInventory(LogState state)
         else RewriteOrNarrow(newStart ?? 0, index == 0 ? 0 : state.Segments[index].BaseOffset);
     }
 
+    /// <summary>
+    /// The same for the first segments, which the caller has flushed. Their epochs are listed even if the recovery point is behind, because
+    /// a tiered log needs them to find its remote segments.
+    /// </summary>
+    public void ReleaseFirst(int count)
+    {
+        long newStart = state.Segments[count].BaseOffset;
+        _epochsEnd = Math.Max(_epochsEnd, newStart);
+        Release(0, count, newStart: newStart);
+    }
+
     /// <summary>The same for sealed segments that a swap replaces. They may have gaps from Apache Kafka, which are no loss.</summary>
     public void ReleaseForSwap(int index, int count)
     {

@@ -29,7 +29,7 @@ internal static class LogRetention
     public static void DeleteFirst(LogState state, int count, bool areCopied)
     {
         FlushFirst(state, count);
-        state.Inventory.Release(0, count, newStart: state.Segments[count].BaseOffset);
+        state.Inventory.ReleaseFirst(count);
         LocalStartFile? file = areCopied || state.LocalStartFile is not null
             ? LocalStartFile.Write(state, state.Segments[count].BaseOffset, keepsLogStart: areCopied)
             : null;

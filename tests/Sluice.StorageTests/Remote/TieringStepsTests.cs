@@ -289,6 +289,23 @@ public sealed class TieringStepsTests : IDisposable
     }
 
     [Theory]
+    [InlineData(LocalStartFile.Name, LeaderEpochCheckpointFile.Name)]
+    [InlineData(LocalStartFile.Name, InventoryFile.Name)]
+    [InlineData(LeaderEpochCheckpointFile.Name, InventoryFile.Name)]
+    public void All_three_files_with_leader_epochs_are_durable_before_segments_leave_the_disk(string lost, string alsoLost)
+    {
+        using var log = new TieredLog(_store, keepsInventories: true);
+        log.Append("1|1|1").Lead(1).DeleteLocal();
+        MemoryDisk disk = log.Disk.CrashImage(CrashPolicies.LoseUnsynced);
+        disk.DeleteFile($"{log.Log.Path}/{lost}");
+        disk.DeleteFile($"{log.Log.Path}/{alsoLost}");
+
+        using var opened = new TieredLog(_store, disk, keepsInventories: true);
+
+        Assert.Equal((2, "11"), (opened.Log.LocalStartOffset, opened.ReadAll()[..2]));
+    }
+
+    [Theory]
     [InlineData("12", false, LocalStartFile.Name)] // It has diverged, as after an unclean election.
     [InlineData("1", false, LocalStartFile.Name, LeaderEpochCheckpointFile.Name)]
     [InlineData("1|", true, LocalStartFile.Name)]
