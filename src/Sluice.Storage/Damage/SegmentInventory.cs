@@ -142,13 +142,14 @@ internal sealed class SegmentInventory(LogState state)
     /// <param name="count">Their number.</param>
     /// <param name="cutsEnd">True if the end of the log changes.</param>
     /// <param name="newStart">The base offset of the segment that will be the first one, if that changes.</param>
-    public void Release(int index, int count, bool cutsEnd = false, long? newStart = null)
+    /// <param name="remoteEnd">The records below this offset are in the remote store and stay in the log, so their epochs do.</param>
+    public void Release(int index, int count, bool cutsEnd = false, long? newStart = null, long remoteEnd = 0)
     {
         bool isChanged = newStart is not null || (cutsEnd && (_closed is not null || _mustRewrite));
         _startOffset = newStart ?? _startOffset;
         if (cutsEnd)
         {
-            long end = Math.Min(_epochsEnd, index == 0 ? 0 : state.Segments[index].BaseOffset);
+            long end = Math.Min(_epochsEnd, index == 0 ? remoteEnd : state.Segments[index].BaseOffset);
             isChanged |= end < _epochsEnd;
             (_closed, _epochsEnd) = (null, end);
         }

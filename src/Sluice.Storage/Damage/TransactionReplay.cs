@@ -21,7 +21,7 @@ internal static class TransactionReplay
         ProducerStates producers = Math.Min(fromOffset, state.Segments[first].BaseOffset) < start
             ? state.Directory.CreateProducerStates()
             : LogTruncation.LoadProducers(state, state.Segments[first].BaseOffset);
-        state.Inventory.Release(first, state.Segments.Count - first, cutsEnd: true);
+        state.Inventory.Release(first, state.Segments.Count - first, cutsEnd: true, remoteEnd: state.RemoteOnlyEnd);
         foreach (long offset in ProducerSnapshots.List(state).Where(offset => offset > state.Segments[first].BaseOffset))
             ProducerSnapshots.Delete(state, offset);
         for (int i = first; i < state.Segments.Count; i++)

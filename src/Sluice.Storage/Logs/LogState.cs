@@ -86,6 +86,9 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// <summary>True if some records are only in the remote store.</summary>
     public bool BeginsRemotely => LocalStartFile is not null && Segments.Count > 0 && LogStartOffset < Segments[0].BaseOffset;
 
+    /// <summary>The end of the records that only the remote store has, or 0 if there are none.</summary>
+    public long RemoteOnlyEnd => BeginsRemotely ? LocalStartOffset : 0;
+
     /// <summary>What the file <c>local-log-start</c> says, or null if the log has none.</summary>
     public LocalStartFile? LocalStartFile { get; set; }
 

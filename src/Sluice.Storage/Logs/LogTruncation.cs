@@ -32,7 +32,7 @@ internal static class LogTruncation
                 && segment.FindCut(offset) is var found && (found.IsAtDamage || !segment.IsBorder(found));
             if (isDoubtful || segment.Health == SegmentHealth.Suspect) LogRepair.SurveyNow(state, last);
             state.Inventory.DropResumePointAfter(segment.Health == SegmentHealth.Sound ? offset : segment.BaseOffset);
-            state.Inventory.Release(last, state.Segments.Count - last, cutsEnd: true);
+            state.Inventory.Release(last, state.Segments.Count - last, cutsEnd: true, remoteEnd: Math.Min(offset, state.RemoteOnlyEnd));
             SegmentCut cut = segment.CloseGap(segment.FindCut(offset));
 
             // Damaged records before the offset may be committed. A log that ended before them would count as sound and in sync.

@@ -81,11 +81,18 @@ public sealed class LocalStartFile
     {
         LocalStartFile file;
         using (state.Lock.EnterScope()) file = new(keepsLogStart ? state.LogStartOffset : localStart, localStart, state.Epochs.Entries);
-
-        // No batch on the disk will have these epochs, and without them no remote segment belongs to the log. So they need a second copy.
-        state.SaveEpochs();
         state.Directory.Disk.SyncDirectory(state.Path); // the file must not outlast the segment and the snapshot that it names
         file.Write(state.Directory.Disk, state.Path);
+        try
+        {
+            // No batch on the disk will have these epochs, and without them no remote segment belongs to the log. So they need a copy.
+            state.SaveEpochs();
+        }
+        catch (DiskException failure) when (failure.IsLackOfSpace)
+        {
+            // Retention must go on, because nothing else makes room. The next flush writes the checkpoint.
+        }
+
         return file;
     }
 

@@ -305,6 +305,32 @@ public sealed class TieringStepsTests : IDisposable
         Assert.Equal((2, "11"), (opened.Log.LocalStartOffset, opened.ReadAll()[..2]));
     }
 
+    [Fact]
+    public void A_truncation_of_the_first_local_segment_leaves_the_epochs_of_the_remote_records_in_the_inventory()
+    {
+        using var log = new TieredLog(_store, keepsInventories: true);
+        log.Append("1|2|33").Lead(3).DeleteLocal().Log.TruncateTo(3, TieredLog.NowMs);
+        MemoryDisk disk = log.Disk.CrashImage(CrashPolicies.LoseUnsynced);
+        disk.DeleteFile($"{log.Log.Path}/{LocalStartFile.Name}");
+        disk.DeleteFile($"{log.Log.Path}/{LeaderEpochCheckpointFile.Name}");
+
+        using var opened = new TieredLog(_store, disk, keepsInventories: true);
+
+        Assert.Equal((2, "12"), (opened.Log.LocalStartOffset, opened.ReadAll()[..2]));
+    }
+
+    [Fact]
+    public void Local_retention_goes_on_if_the_disk_has_no_room_for_the_leader_epoch_checkpoint()
+    {
+        using var log = new TieredLog(_store, keepsInventories: true);
+        log.Append("1|1|1").Lead(1);
+        log.Disk.CapacityFiles = log.Disk.UsedFiles + 3; // for local-log-start, its guard and the inventory
+
+        log.DeleteLocal();
+
+        Assert.Equal((2, false), (log.Log.LocalStartOffset, log.Log.Directory.IsOffline));
+    }
+
     [Theory]
     [InlineData("12", false, LocalStartFile.Name)] // It has diverged, as after an unclean election.
     [InlineData("1", false, LocalStartFile.Name, LeaderEpochCheckpointFile.Name)]

@@ -19,7 +19,7 @@ internal readonly record struct AppendOutcome(
     /// <summary>False if another broker may have become the leader, so that only the followers can show that the records stay.</summary>
     public bool HasLease { get; init; }
 
-    /// <summary>Like <see cref="HasLease"/>, but also true on a drained or demoted broker that knows that it still leads.</summary>
+    /// <summary>Like <see cref="HasLease"/>, but also true on a drained or demoted broker whose metadata was confirmed recently.</summary>
     public bool IsMetadataConfirmed { get; init; }
 
     /// <summary>The outcome of an append that was refused.</summary>
