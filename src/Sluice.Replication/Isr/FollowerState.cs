@@ -3,7 +3,7 @@ using Sluice.Base;
 namespace Sluice.Replication.Isr;
 
 /// <summary>
-/// What the leader of a partition knows about a follower. All of it comes from the fetch requests of the follower. Owned by
+/// What the leader of a partition knows about a follower. Nearly all of it comes from the follower's fetch requests. Owned by
 /// <see cref="PartitionLeader"/>.
 /// </summary>
 public sealed class FollowerState(int id)
@@ -33,7 +33,7 @@ public sealed class FollowerState(int id)
     /// <summary>The broker epoch in the last fetch, or −1 if it had none.</summary>
     public long BrokerEpoch { get; private set; } = -1;
 
-    /// <summary>True if the metadata allowed the follower to become in-sync at the time of its last fetch (KIP-841).</summary>
+    /// <summary>True if the metadata allowed the follower to become in-sync at its last fetch, and has done so since (KIP-841).</summary>
     public bool IsEligible { get; private set; }
 
     /// <summary>What repeats the last fetch, or null.</summary>
@@ -65,6 +65,9 @@ public sealed class FollowerState(int id)
         Repeats = null;
         _goalOffset = UnknownOffset;
     }
+
+    /// <summary>The follower's broker was fenced or demoted, or its replica stands back. Its next fetch is judged anew.</summary>
+    internal void OnIneligible() => IsEligible = false;
 
     /// <summary>Called for each fetch. <paramref name="leaderEnd"/> is the end of the leader's log.</summary>
     internal void OnFetch(in ReplicaFetch fetch, long leaderEnd, Instant now)

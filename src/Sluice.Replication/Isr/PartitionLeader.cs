@@ -133,6 +133,17 @@ public sealed partial class PartitionLeader
         return ReplicaFetchOutcome.Accepted;
     }
 
+    /// <summary>
+    /// Called when the metadata no longer allows a follower to become in-sync. The high watermark then waits for that follower only if the
+    /// controller may already have added it. Returns true if the high watermark has moved.
+    /// </summary>
+    internal bool OnFollowerIneligible(int replicaId, Instant now)
+    {
+        if (Find(replicaId) is not { IsEligible: true } follower) return false;
+        follower.OnIneligible();
+        return TryAdvanceHighWatermark(now);
+    }
+
     /// <summary>Returns what repeats the last fetch of a follower, or null.</summary>
     public IRepeatedFetch? FindRepeatedFetch(int replicaId) => Find(replicaId)?.Repeats;
 

@@ -116,7 +116,9 @@ internal sealed class ReplicaDriver : IMetadataPublisher
 
     private void ShowToRequests(MetadataDelta? delta = null)
     {
+        BrokerView before = _services.View.Current;
         _services.View.Publish(_image, delta, _settings, _host.Topics);
+        if (delta is not null) IneligibleFollowers.Report(before, _services.View.Current, delta.Topics, Lane.Now);
         _services.Fetchers.OnImage(_image, delta);
         _host.WakeWaiters();
         _services.Events.TellCoordinators?.Invoke(_image, delta?.Topics.Deleted ?? []);

@@ -97,6 +97,13 @@ internal sealed partial class Partition
         return ErrorCode.None;
     }
 
+    /// <summary>The metadata says that a follower outside the ISR may not join it. That can commit the records that it lacks.</summary>
+    public void OnFollowerIneligible(int replicaId, Instant now, WakeList wake)
+    {
+        using var held = _lock.EnterScope();
+        if (_leader is { } leader && _log is { } log && leader.OnFollowerIneligible(replicaId, now)) OnLogChanged(log, leader, now, wake);
+    }
+
     /// <summary>Returns true if compaction should remove no tombstone or marker now, because a follower is copying the log.</summary>
     public bool PostponesRemovals(Instant now)
     {

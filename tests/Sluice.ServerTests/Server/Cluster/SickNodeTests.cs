@@ -86,6 +86,31 @@ public sealed class SickNodeTests
             (ErrorCode)broker.Connect().Produce(SickCluster.Topic, partition, Batches.Idempotent(5, 0, sequence, "a")).ErrorCode;
     }
 
+    [Theory]
+    [InlineData("true")]
+    [InlineData("false")]
+    public void Producers_stop_waiting_for_a_follower_that_was_about_to_rejoin_once_it_is_demoted_or_fenced(string demotes)
+    {
+        var cluster = new SickCluster(settings: [("sluice.demotion.enable", demotes), ("broker.session.timeout.ms", "6000")]);
+        SteppedMember leader = cluster.Others[0];
+        int partition = cluster.PartitionLedBy(leader);
+        Assert.Equal(ErrorCode.None, leader.Connect().AlterBrokers((DemotedBrokers.DrainedSetting, $"{cluster.Sick.Id}")));
+        cluster.WaitUntilSickNodeHasNoRoles(DemotedWithinMs);
+        cluster.RunFor(2_000);
+        cluster.Sick.Process!.IsPaused = true;
+        Assert.Equal(ErrorCode.None, cluster.Produce(leader, partition, acks: -1));
+        Assert.Equal(ErrorCode.None, leader.Connect().AlterBrokers((DemotedBrokers.DrainedSetting, "")));
+        cluster.WaitFor(() => leader.Broker!.View.Demoted.IsEmpty, withinMs: 500);
+
+        // The follower's last request: it may rejoin, and was caught up a moment ago, but lacks the newest record.
+        FetchRequest fetch = SteppedRequests.FetchOf("", (partition, 0));
+        fetch.Topics[0].TopicId = cluster.Image.Topics.Find(SickCluster.Topic)!.Id;
+        fetch.ReplicaState = new() { ReplicaId = cluster.Sick.Id, ReplicaEpoch = cluster.Image.Cluster.Broker(cluster.Sick.Id)!.Epoch };
+        Assert.Equal(0, leader.Connect().Call<FetchResponse>(ApiKey.Fetch, version: 17, fetch).Responses[0].Partitions[0].ErrorCode);
+
+        Assert.Equal(ErrorCode.None, cluster.Produce(leader, partition, acks: -1));
+    }
+
     [Fact]
     [TakesEffect("sluice.demotion.hold.ms")]
     public void A_broker_that_has_recovered_serves_again_and_rejoins_after_the_hold_down_time()
