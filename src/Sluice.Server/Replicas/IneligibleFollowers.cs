@@ -11,17 +11,17 @@ namespace Sluice.Server.Replicas;
 /// </summary>
 internal static class IneligibleFollowers
 {
-    /// <summary>Called on the replica lane after a view was published, so that no later fetch is judged by the former view.</summary>
+    /// <summary>Called on the replica lane after a view was published, so that fetches that begin later see the new view.</summary>
     public static void Report(BrokerView before, BrokerView view, TopicsDelta changes, Instant now)
     {
-        (DemotedBrokers wereDemoted, DemotedBrokers demoted) = (before.Demoted, view.Demoted);
-        bool haveBrokersChanged = !ReferenceEquals(before.Image.Cluster, view.Image.Cluster)
-            || !wereDemoted.Sick.SequenceEqual(demoted.Sick) || !wereDemoted.Drained.SequenceEqual(demoted.Drained);
-        if (!haveBrokersChanged && changes.Changed.Count == 0) return;
+        // Settings say which brokers are demoted, and whether an ISR can do without them.
+        bool concernsAllTopics = !ReferenceEquals(before.Image.Cluster, view.Image.Cluster)
+            || (!view.Demoted.IsEmpty && !ReferenceEquals(before.Image.Configs, view.Image.Configs));
+        if (!concernsAllTopics && changes.Changed.Count == 0) return;
 
         var wake = new WakeList();
         IEnumerable<HostedTopic?> topics =
-            haveBrokersChanged ? view.Topics.Topics : changes.Changed.Select(changed => view.Topics.Find(changed.Id));
+            concernsAllTopics ? view.Topics.Topics : changes.Changed.Select(changed => view.Topics.Find(changed.Id));
         foreach (HostedTopic topic in topics.OfType<HostedTopic>())
         {
             foreach (Partition? partition in topic.Partitions)

@@ -162,7 +162,7 @@ internal sealed class SegmentInventory(LogState state)
 
         if (!isChanged) return;
         if (index == 0 && count < state.Segments.Count) RewriteOrNarrow(state.Segments[count].BaseOffset, long.MaxValue);
-        else RewriteOrNarrow(newStart ?? 0, index == 0 ? 0 : state.Segments[index].BaseOffset);
+        else RewriteOrNarrow(newStart ?? 0, index == 0 ? remoteEnd : state.Segments[index].BaseOffset);
     }
 
     /// <summary>
