@@ -89,8 +89,14 @@ internal sealed class RunningPod(ControlPlane api, Kubelet kubelet, JsonNode pod
         if (_main.Texts("lifecycle.preStop.exec.command") is [_, ..] hook) Log($"preStop has ended with {await ExecuteAsync(hook)}");
         TimeSpan left = TimeSpan.FromSeconds(pod.Number("spec.terminationGracePeriodSeconds")) - stopping.Elapsed;
         using var grace = new CancellationTokenSource(left);
-        await node.StopAsync(grace.Token);
-        Assert.True(node.Process.ExitCode == 0, $"{node}");
+        Task stop = node.StopAsync(grace.Token);
+
+        // A forced deletion also ends a graceful shutdown. Otherwise the old node would still answer under the name of its successor.
+        await Until.TrueAsync(() => stop.IsCompleted || IsGone);
+        bool isKilled = !stop.IsCompleted;
+        if (isKilled) node.Kill();
+        await stop;
+        Assert.True(isKilled || node.Process.ExitCode == 0, $"{node}");
     }
 
     private async Task WatchLifeAsync(ChildProcess node)
