@@ -296,11 +296,8 @@ public sealed class TieringStepsTests : IDisposable
     {
         using var log = new TieredLog(_store, keepsInventories: true);
         log.Append("1|1|1").Lead(1).DeleteLocal();
-        MemoryDisk disk = log.Disk.CrashImage(CrashPolicies.LoseUnsynced);
-        disk.DeleteFile($"{log.Log.Path}/{lost}");
-        disk.DeleteFile($"{log.Log.Path}/{alsoLost}");
 
-        using var opened = new TieredLog(_store, disk, keepsInventories: true);
+        using TieredLog opened = OpenAfterPowerCut(log, lost, alsoLost);
 
         Assert.Equal((2, "11"), (opened.Log.LocalStartOffset, opened.ReadAll()[..2]));
     }
@@ -310,11 +307,8 @@ public sealed class TieringStepsTests : IDisposable
     {
         using var log = new TieredLog(_store, keepsInventories: true);
         log.Append("1|2|33").Lead(3).DeleteLocal().Log.TruncateTo(3, TieredLog.NowMs);
-        MemoryDisk disk = log.Disk.CrashImage(CrashPolicies.LoseUnsynced);
-        disk.DeleteFile($"{log.Log.Path}/{LocalStartFile.Name}");
-        disk.DeleteFile($"{log.Log.Path}/{LeaderEpochCheckpointFile.Name}");
 
-        using var opened = new TieredLog(_store, disk, keepsInventories: true);
+        using TieredLog opened = OpenAfterPowerCut(log, LocalStartFile.Name, LeaderEpochCheckpointFile.Name);
 
         Assert.Equal((2, "12"), (opened.Log.LocalStartOffset, opened.ReadAll()[..2]));
     }
@@ -452,5 +446,12 @@ public sealed class TieringStepsTests : IDisposable
             Images.AddRange(_policies.Select(disk.CrashImage));
             return default;
         }
+    }
+
+    private TieredLog OpenAfterPowerCut(TieredLog log, params string[] lostFiles)
+    {
+        MemoryDisk disk = log.Disk.CrashImage(CrashPolicies.LoseUnsynced);
+        foreach (string name in lostFiles) disk.DeleteFile($"{log.Log.Path}/{name}");
+        return new TieredLog(_store, disk, keepsInventories: true);
     }
 }
