@@ -98,6 +98,9 @@ public sealed record LogSettings
     /// <summary>max.compaction.lag.ms</summary>
     public long MaxCompactionLagMs { get; init; } = long.MaxValue;
 
+    /// <summary>True if records are acknowledged only after a flush: the topic's setting, or else the node's.</summary>
+    internal bool FlushBeforeAck { get; init; }
+
     /// <summary>flush.messages</summary>
     public long FlushMessages { get; init; } = long.MaxValue;
 
