@@ -5,9 +5,8 @@ import { linksIn } from "./links.mjs";
 
 const manual = "docs/README.md";
 const internals = "docs/internals/README.md";
-const forwarders = "Moved pages";
 
-/** Returns the part to which each listed page belongs. It is null for pages that only lead to others, and are not searched. */
+/** Returns the part to which each listed page belongs. It is null for the two lists themselves, which are not searched. */
 export function stageContents() {
   const parts = new Map();
   const entry = (page, part, name = titleOf(page)) => {
@@ -31,8 +30,7 @@ export function stageContents() {
   for (const { name, text } of sectionsOf(manual).slice(1)) forUsers.push({ name, items: entries(unlisted(manual, text), name) });
   for (const { name, text } of sectionsOf(internals)) {
     const pages = unlisted(internals, text);
-    if (name === forwarders) pages.forEach(page => parts.set(page, null));
-    else if (name.startsWith("# ")) forContributors.push(...entries(pages, "Contributors"));
+    if (name.startsWith("# ")) forContributors.push(...entries(pages, "Contributors"));
     else forContributors.push({ name, items: entries(pages, "Contributors") });
   }
 

@@ -64,12 +64,6 @@ test("indented YAML is recognized for highlighting, and help texts and output ar
   assert.ok(!isYaml("error: The target is not reached:\n  orders-0 is on 3 instead of 1.\n"));
 });
 
-test("a page that forwards an old address is built, but neither listed nor searched", () => {
-  assert.match(read(`${output}/docs/how-to/alarms.html`), /recover\/README\.html/);
-  assert.doesNotMatch(read(`${output}/docs/toc.json`) + read(`${output}/docs/internals/toc.json`), /how-to\//);
-  assert.ok(!pages.some(page => page.href.includes("how-to/")));
-});
-
 test("the main types show their example", () => {
   for (const type of ["KafkaClient", "Hosting.ListenerBuilder", "Outbox.IOutbox", "Streams.KStream-2", "Testing.TestCluster"]) {
     assert.ok(/Examples<\/h2>\s*<pre>/.test(read(`${output}/api/Sluice.${type}.html`)), type);
