@@ -23,6 +23,9 @@ public interface IDiskFile : IFileSource, IDisposable
     /// </summary>
     void Flush();
 
+    /// <summary>The same without the times of the file (fdatasync), which is much quicker if old blocks were only overwritten.</summary>
+    void FlushData() => Flush();
+
     /// <summary>
     /// Makes durable what an earlier process has written from <paramref name="position"/> on. That process may have ended because its flush
     /// had failed. Linux then takes the pages for written, and a flush alone does nothing, so they are written again.

@@ -66,6 +66,9 @@ internal sealed class LinuxFile(int descriptor, string path, long knownLength = 
     public void Flush() => LinuxFailure.ThrowIf(FileCalls.Sync(Live("fsync")), "fsync", path);
 
     /// <inheritdoc/>
+    public void FlushData() => LinuxFailure.ThrowIf(FileCalls.SyncData(Live("fdatasync")), "fdatasync", path);
+
+    /// <inheritdoc/>
     public void Truncate(long length) => LinuxFailure.ThrowIf(FileCalls.Truncate(Live("truncate"), length), "truncate", path);
 
     /// <inheritdoc/>

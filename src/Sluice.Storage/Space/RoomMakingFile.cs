@@ -42,6 +42,8 @@ internal sealed class RoomMakingFile(IDiskFile file, DirectorySpace space) : IDi
 
     public void Flush() => file.Flush();
 
+    public void FlushData() => file.FlushData();
+
     public void Truncate(long length) => file.Truncate(length);
 
     public void Allocate(long position, long length) => file.Allocate(position, length);

@@ -45,6 +45,8 @@ internal sealed class ReopeningFile(ReopeningDisk disk, IDiskFile handle, string
 
     public void Flush() => Do(0, 0L, static (file, _, _) => file.Flush());
 
+    public void FlushData() => Do(0, 0L, static (file, _, _) => file.FlushData());
+
     public void Truncate(long length) => Do(length, 0L, static (file, end, _) => file.Truncate(end));
 
     public void Allocate(long position, long length) => Do(position, length, static (file, at, count) => file.Allocate(at, count));
