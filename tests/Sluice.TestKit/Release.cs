@@ -1,19 +1,21 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using Xunit;
 
 namespace Sluice.TestKit;
 
-/// <summary>What a release has stored and offered. tests/Released/README.md says how the files were made.</summary>
+/// <summary>What a release has stored and documented. tests/Released/README.md says how the files were made.</summary>
 public sealed class Release(string version)
 {
     /// <summary>Each folder of tests/Released, the oldest first.</summary>
-    public static IReadOnlyList<Release> All { get; } =
+    private static IReadOnlyList<Release> All { get; } =
     [
         .. Directory.GetDirectories(Repository.PathOf("tests/Released"))
             .Select(static folder => new Release(Path.GetFileName(folder)))
             .OrderBy(static release => System.Version.Parse(release.Version)),
     ];
+
+    /// <summary>Only this release has lists of names.</summary>
+    public static Release Last => All[^1];
 
     public string Version => version;
 
@@ -21,7 +23,7 @@ public sealed class Release(string version)
     public static IEnumerable<object[]> With(string archive) =>
         All.Where(release => File.Exists(release.PathOf($"{archive}.tar.gz"))).Select(static release => new object[] { release.Version });
 
-    /// <summary>Fails if a line in the list of any release is not among those of today.</summary>
+    /// <summary>Fails unless the lines of the last release's list that are gone today are exactly those in its removed.txt.</summary>
     /// <param name="list">The name of the list.</param>
     /// <param name="today">Its lines as they would be written today.</param>
     /// <param name="split">Splits a line into promises that are kept one by one, so that the line may grow.</param>
@@ -31,13 +33,13 @@ public sealed class Release(string version)
         if (Environment.GetEnvironmentVariable("SLUICE_WRITE_RELEASE") is { Length: > 0 } written) new Release(written).Add(list, lines);
         split ??= static line => [line];
         HashSet<string> kept = [.. lines.SelectMany(split)];
-        foreach (Release release in All)
-        {
-            string[] gone = [.. release.ReadLines(list).SelectMany(split).Where(promise => !kept.Contains(promise))];
-            Assert.True(
-                gone.Length == 0,
-                $"Release {release.Version} has these {list}, and they are gone. Put them back:\n{string.Join('\n', gone)}");
-        }
+        string[] gone = [.. Last.ReadLines(list).SelectMany(split).Where(line => !kept.Contains(line)).Select(line => $"{list}: {line}")];
+        string[] intended = [.. Last.ReadLines("removed").Where(line => line.StartsWith($"{list}: ", StringComparison.Ordinal))];
+        string removals = $"tests/Released/{Last.Version}/removed.txt";
+        Tidy.NoneOf(
+            $"released names that are gone; put them back, or add these lines to {removals} and an upgrade step to the changelog",
+            gone.Except(intended));
+        Tidy.NoneOf($"lines of {removals} that name nothing that is gone", intended.Except(gone));
     }
 
     /// <summary>Reads NAME.txt, or NAME.txt.gz.</summary>

@@ -161,7 +161,13 @@ public sealed partial class ReleasedDataTests : IDisposable
     [MemberData(nameof(Release.With), "crashed", MemberType = typeof(Release))]
     public void A_node_that_lost_power_has_its_records_its_deleted_topic_and_its_audit_log(string version)
     {
-        using NodeProcess node = Up(version, "crashed");
+        new Release(version).Unpack("crashed", _folder.Path);
+        IEnumerable<string> segments = Directory.EnumerateDirectories(_folder["crashed"], "journaled-*")
+            .SelectMany(static partition => Directory.EnumerateFiles(partition, "*.log"));
+        int keysInSegments = segments.Sum(static file => File.ReadAllBytes(file).AsSpan().Count("late"u8));
+        Assert.True(keysInSegments < 12, "The segments have all twelve late records, so nothing would show that the journal is replayed.");
+
+        using NodeProcess node = Start("crashed");
 
         Compare(version, "crashed", node);
         Assert.Matches(@"topic\.delete\s+mistake", Run(node, "audit --topic mistake"));

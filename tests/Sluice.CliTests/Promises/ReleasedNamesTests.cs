@@ -4,7 +4,7 @@ using Xunit;
 namespace Sluice.CliTests.Promises;
 
 /// <summary>
-/// What a release offers stays. Today's names are read from the pages that ReferenceTests compares with the code.
+/// The documented names of the last release stay. Today's names are read from the pages that ReferenceTests compares with the code.
 /// </summary>
 public sealed partial class ReleasedNamesTests
 {
