@@ -33,11 +33,8 @@ internal sealed partial class BackupPlace
     /// <summary>Contacts nothing. The command waits for a store from now on.</summary>
     public IBackupFiles Open(CommandRun run)
     {
-        string place = run.Get(_folder);
-        IBackupFiles files = Open(place, run.Get(_settings), run.Terminal);
-        if (files is LocalBackupFiles) return files;
-        if (Directory.Exists(place)) run.Warn($"An earlier release took this URL for a folder. To use that folder, write ./{place}");
-        run.Terminal.Waits.For($"the store {files.Name}");
+        IBackupFiles files = Open(run.Get(_folder), run.Get(_settings), run.Terminal);
+        if (files is not LocalBackupFiles) run.Terminal.Waits.For($"the store {files.Name}");
         return files;
     }
 
