@@ -90,7 +90,10 @@ public sealed class TestBroker
     /// <summary>Ends the process without a warning, as <c>kill -9</c> does. The disk keeps everything that was written.</summary>
     public Task KillAsync() => _cluster.Thread.RunAsync(Kill);
 
-    /// <summary>Ends the process, and takes everything from the disk that was not flushed.</summary>
+    /// <summary>
+    /// Ends the process, and takes everything from the disk that was not flushed. Acknowledged records survive, unless their topic has
+    /// <c>sluice.flush.before.ack=false</c>.
+    /// </summary>
     public Task CutPowerAsync() => _cluster.Thread.RunAsync(() =>
     {
         EndProcess();

@@ -22,6 +22,17 @@ public sealed class BrokerLifeTests : IDisposable
         Assert.True(File.Exists(Path.Combine(_directory["data"], ".kafka_cleanshutdown")), node.Output);
     }
 
+    [Theory]
+    [InlineData(false, "true")]
+    [InlineData(true, "false")]
+    public void Up_flushes_unless_its_data_is_ephemeral(bool isEphemeral, string flushes)
+    {
+        using NodeProcess node = isEphemeral ? NodeProcess.Serve("up", "--port", "0", "--ephemeral") : NodeProcess.Up(_directory["data"]);
+        ProgramResult shown = SluiceProgram.Run("config", "get", "--broker", "1", "sluice.log.flush.before.ack", "-b", node.Bootstrap);
+        Assert.Contains($"\t{flushes}\t", shown.Out, StringComparison.Ordinal);
+        Assert.Equal(0, node.Stop());
+    }
+
     [Fact]
     public void A_killed_node_starts_again_on_its_directory()
     {

@@ -13,12 +13,15 @@ internal static class FailureTopicSettings
     private const int RoomForHeaders = 64 << 10;
     private const long UsualRetentionMs = 7 * TimeSpan.MillisecondsPerDay;
 
+    private static readonly string[] Durability =
+        [MinInSync, "unclean.leader.election.enable", "flush.messages", "flush.ms", "sluice.flush.before.ack"];
+
     /// <summary>What the source has from the brokers is not repeated, so that the topic follows them too.</summary>
     /// <param name="delay">That of a retry topic, or null. Its records must not be deleted while they wait.</param>
     public static Dictionary<string, string> Derive(IReadOnlyDictionary<string, ConfigValue> source, TimeSpan? delay)
     {
         var configs = new Dictionary<string, string> { [Cleanup] = "delete" }; // Compaction would keep one failure of each key.
-        foreach (string name in (string[])[MinInSync, "unclean.leader.election.enable", "flush.messages", "flush.ms"])
+        foreach (string name in Durability)
         {
             if (FindOwn(name) is { } value) configs[name] = value;
         }

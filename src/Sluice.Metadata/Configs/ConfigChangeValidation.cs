@@ -76,6 +76,7 @@ public static class ConfigChangeValidation
         bool isTiered = TieringRules.IsTiered(TopicOrGroupConfig.OfTopic(name, layers));
         if (onlyRemoves && !isTiered) return ApiError.None;
         if (Check(SettingScope.Topic, after, layers) is { IsFailure: true } refused) return refused;
+        if (FlushSetting.Check(name, after) is { IsFailure: true } ignored) return ignored;
         return isTiered && TieringRules.CheckDisabling(new TopicOrGroupConfig(SettingScope.Topic, after, layers)) is { } loss
             ? new(ErrorCode.InvalidConfig, loss)
             : ApiError.None;

@@ -59,6 +59,7 @@ internal static class TopicCreation
         error = topic.Assignments.Count > 0
             ? Assigned(view, topic, out List<PartitionImage> partitions)
             : Placed(view, topic, random, out partitions);
+        if (!error.IsFailure) error = FlushSetting.Check(topic.Name, configs);
         if (!error.IsFailure) error = schedules.Check(topic.Name, partitions.Count, configs);
         if (!error.IsFailure && quota?.Invoke(partitions.Count) == false) error = new(ErrorCode.ThrottlingQuotaExceeded);
         if (error.IsFailure) return Refusal(topic.Name, error);

@@ -20,7 +20,7 @@ internal enum FollowerState
     Discarding,
     Appending,
 
-    /// <summary>Takes time only with <c>sluice.log.flush.before.ack</c>.</summary>
+    /// <summary>Takes no time for a topic that doesn't flush before it acknowledges.</summary>
     Flushing,
 
     /// <summary>The log's writer removes records, or notes that the leader has removed some.</summary>

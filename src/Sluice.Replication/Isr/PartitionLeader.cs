@@ -13,18 +13,14 @@ namespace Sluice.Replication.Isr;
 public sealed partial class PartitionLeader
 {
     private readonly int _localId;
-    private readonly bool _flushBeforeAck;
     private PartitionAssignment _assignment;
     private FollowerState[] _followers = [];
 
-    /// <summary>
-    /// Creates the leader of a partition. <paramref name="log"/> describes its log at this moment. If <paramref name="flushBeforeAck"/> is
-    /// true (<c>sluice.log.flush.before.ack</c>), the leader's own records count for the high watermark only after they are flushed.
-    /// </summary>
+    /// <summary>Creates the leader of a partition. <paramref name="log"/> describes its log at this moment.</summary>
     public PartitionLeader(int localId, bool flushBeforeAck, PartitionAssignment assignment, in LeaderLogState log, Instant now)
     {
         _localId = localId;
-        _flushBeforeAck = flushBeforeAck;
+        FlushBeforeAck = flushBeforeAck;
         _assignment = assignment;
         LogEndOffset = log.LogEndOffset;
         FlushedEndOffset = log.FlushedEndOffset;
@@ -52,6 +48,12 @@ public sealed partial class PartitionLeader
 
     /// <summary>All records below this offset are committed.</summary>
     public long HighWatermark { get; private set; }
+
+    /// <summary>
+    /// If true, the leader's own records count for the high watermark only after they are flushed. What is committed stays so when this
+    /// changes. Call <see cref="TryAdvanceHighWatermark"/> afterwards.
+    /// </summary>
+    internal bool FlushBeforeAck { get; set; }
 
     /// <summary>The setting <c>min.insync.replicas</c>.</summary>
     public int MinInSyncReplicas
@@ -105,7 +107,7 @@ public sealed partial class PartitionLeader
         }
 
         LogEndOffset = logEndOffset;
-        return (!_flushBeforeAck || FlushedEndOffset == logEndOffset) && TryAdvanceHighWatermark(now);
+        return (!FlushBeforeAck || FlushedEndOffset == logEndOffset) && TryAdvanceHighWatermark(now);
     }
 
     /// <summary>Called after the leader has flushed its log. Returns true if the high watermark has moved.</summary>
@@ -114,7 +116,7 @@ public sealed partial class PartitionLeader
         if (flushedEndOffset <= FlushedEndOffset) return false;
         Check.That(flushedEndOffset <= LogEndOffset);
         FlushedEndOffset = flushedEndOffset;
-        return _flushBeforeAck && TryAdvanceHighWatermark(now);
+        return FlushBeforeAck && TryAdvanceHighWatermark(now);
     }
 
     /// <summary>
@@ -163,7 +165,7 @@ public sealed partial class PartitionLeader
     public bool TryAdvanceHighWatermark(Instant now)
     {
         if (!HasEnoughInSync) return false;
-        long end = _flushBeforeAck ? FlushedEndOffset : LogEndOffset;
+        long end = FlushBeforeAck ? FlushedEndOffset : LogEndOffset;
         foreach (FollowerState follower in _followers)
         {
             bool counts = InSync.MayContain(follower.Id)

@@ -222,9 +222,8 @@ internal sealed class NodeParts
 
     private void AddFlushers(LogDirectories directories, NodeEvents events)
     {
-        bool shares = _settings.Disk.FlushBeforeAck;
         foreach (LogDirectory directory in directories.Data)
-            _flushers.Add(directory, new LogFlusher(_seams.Scheduler, _seams.Io, directory, shares, RequestFlush, events.OnLaneFailed));
+            _flushers.Add(directory, new LogFlusher(_seams.Scheduler, _seams.Io, directory, RequestFlush, events.OnLaneFailed));
     }
 
     private void UseLoops()

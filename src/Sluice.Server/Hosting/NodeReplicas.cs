@@ -23,7 +23,7 @@ internal static class NodeReplicas
 
     /// <summary>Creates what the partitions share.</summary>
     public static PartitionServices CreateServices(BrokerSettings settings, NodeSeams seams, NodeEvents events, NodeParts parts) =>
-        new(parts.DirectoryLanes, settings.Disk.FlushBeforeAck, seams.Scheduler.Time)
+        new(parts.DirectoryLanes, seams.Scheduler.Time)
         {
             OnLeadershipChanged = partition =>
             {
@@ -34,6 +34,7 @@ internal static class NodeReplicas
             },
             OnScheduleChanged = partition => parts.Schedules.Follow(partition),
             RequestFlush = parts.RequestFlush,
+            SaveLogStarts = () => parts.Housekeeping.SaveLogStarts(),
             Standing = seams.Standing,
             Io = seams.Io,
             Stalls = new StalledReads(seams.Log),

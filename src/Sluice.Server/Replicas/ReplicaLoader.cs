@@ -214,11 +214,11 @@ internal sealed class ReplicaLoader(
             while (!_isCancelled && queue.TryTake(out TopicPartition partition, out LogOpenState state))
             {
                 LogSettings ofTopic = settings.Of(partition.Topic);
-                bool isFlushPromised = services.Partitions.FlushBeforeAck || ofTopic.FlushMessages < long.MaxValue;
+                bool isFlushPromised = ofTopic.FlushBeforeAck || ofTopic.FlushMessages < long.MaxValue;
                 LogOpenState opening = state with { FlushesRecovered = isFlushPromised };
                 var log = PartitionLog.Open(directory, partition, ofTopic, opening, lane.NowMs);
                 foreach (RecoveryLoss loss in log.RecoveryLosses) services.Log.RecordsLost(partition, directory.Path, loss);
-                if (services.Partitions.FlushBeforeAck || log.HasUnflushedSegments) Flush(log);
+                if (ofTopic.FlushBeforeAck || log.HasUnflushedSegments) Flush(log);
                 Uuid? assigned = AssignedDirectory(partition);
                 if (services.Directories.FirstOrDefault(other => other != directory && other.Id == assigned) is { } origin)
                     log.OnFoundAwayFrom(origin);
@@ -272,7 +272,7 @@ internal sealed class ReplicaLoader(
     }
 
     /// <summary>
-    /// With <c>sluice.log.flush.before.ack</c>, consumers see only flushed records. Records that a crash left unflushed may have been
+    /// With <see cref="LogSettings.FlushBeforeAck"/>, consumers see only flushed records. Records that a crash left unflushed may have been
     /// visible before it, so they are flushed before anybody reads the log. Full segments always are, or the inventory would lack
     /// them until the next roll.
     /// </summary>

@@ -7,7 +7,6 @@ using Sluice.Metadata.Scheduling;
 using Sluice.Protocol.Validation;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Replicas.Relay;
-using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;
@@ -73,7 +72,7 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
             MinCleanableDirtyRatio = config.Double("min.cleanable.dirty.ratio"),
             MinCompactionLagMs = config.Long("min.compaction.lag.ms"),
             MaxCompactionLagMs = config.Long("max.compaction.lag.ms"),
-            FlushBeforeAck = layers.Boolean(OwnSettings.FlushBeforeAck),
+            FlushBeforeAck = FlushSetting.IsOn(topic, config),
             FlushMessages = config.Long("flush.messages"),
             FlushMs = config.Long("flush.ms"),
             IsLogAppendTime = config.String("message.timestamp.type") == "LogAppendTime",

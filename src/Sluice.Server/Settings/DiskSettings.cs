@@ -41,9 +41,6 @@ public sealed record DiskSettings
     /// <summary><c>producer.id.expiration.check.interval.ms</c>.</summary>
     public required int ProducerIdExpirationCheckIntervalMs { get; init; }
 
-    /// <summary><c>sluice.log.flush.before.ack</c>.</summary>
-    public required bool FlushBeforeAck { get; init; }
-
     /// <summary><c>sluice.log.append.lane</c>: true if the lanes of a directory always write its records.</summary>
     public required bool AppendsByLane { get; init; }
 
@@ -82,7 +79,6 @@ public sealed record DiskSettings
                 OwnSettings.AppendOnStall => false,
                 _ => dirs.Length > 1,
             },
-            FlushBeforeAck = settings.Boolean(OwnSettings.FlushBeforeAck),
             IndexCacheBytes = settings.Long(OwnSettings.IndexCacheBytes),
             ReserveBytes = settings.Long(OwnSettings.ReserveBytes),
             Disk = OwnSettings.Choose(settings, OwnSettings.Disk, OwnSettings.Linux, OwnSettings.Portable),

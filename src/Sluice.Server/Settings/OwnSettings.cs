@@ -10,10 +10,10 @@ public static class OwnSettings
     public const string Prefix = "sluice.";
 
     /// <summary>
-    /// If true, records are acknowledged only after they were flushed to the disk. Requests that wait at the same time share one flush.
-    /// Kafka relies on replicas instead.
+    /// Unless this is false, records are acknowledged only after they were flushed to the disk. Requests that wait at the same time share
+    /// one flush. Kafka relies on replicas instead. A topic can override it, so ask the settings of a log.
     /// </summary>
-    public const string FlushBeforeAck = "sluice.log.flush.before.ack";
+    public const string FlushBeforeAck = Metadata.Configs.FlushSetting.OfNode;
 
     /// <summary>If true, a majority of voters with empty disks begins no cluster, because the missing voter may have one.</summary>
     public const string FoundingNeedsAll = "sluice.quorum.founding.needs.all";

@@ -168,7 +168,7 @@ internal sealed class LogAppender(LogState state)
     {
         if (_sliceCount == 0) return;
         var segment = state.Segments.Active;
-        if (state.Directory.Journal is { } journal) JournalTicket.Issue(state, journal);
+        if (state.Settings.FlushBeforeAck && state.Directory.Journal is { } journal) JournalTicket.Issue(state, journal);
         while (true)
         {
             try

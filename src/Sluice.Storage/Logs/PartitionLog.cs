@@ -24,8 +24,10 @@ public sealed partial class PartitionLog : IDisposable
     private readonly LogAppender _appender;
     private readonly LogReader _reader;
 
-    private PartitionLog(LogState state)
+    private PartitionLog(LogState state, in LogOpenState opening)
     {
+        Opening = opening;
+        NotedLogStart = Math.Clamp(opening.LogStartOffset, 0, state.LogStartOffset);
         _state = state;
         _appender = new LogAppender(state);
         _reader = new LogReader(state);
@@ -35,7 +37,7 @@ public sealed partial class PartitionLog : IDisposable
     public LeafLock Lock => _state.Lock;
 
     /// <summary>What was known about the log before it was opened.</summary>
-    public LogOpenState Opening { get; private init; }
+    public LogOpenState Opening { get; }
 
     /// <summary>Topic and number.</summary>
     public TopicPartition Partition => _state.Partition;
@@ -117,6 +119,12 @@ public sealed partial class PartitionLog : IDisposable
         _state.LocalStartFile is not null || _state.Segments.Count == 0 || LogStartOffset > _state.Segments[0].BaseOffset ? LogStartOffset
         : _state.RemovedBelow > 0 ? Math.Min(_state.RemovedBelow, LogStartOffset) : null;
 
+    /// <summary>The log start that the checkpoint on the disk has, or 0 if it has none.</summary>
+    internal long NotedLogStart { get; set; }
+
+    /// <summary>No crash brings back records below this offset. It is less than the log start while that needs a checkpoint.</summary>
+    internal long DurableLogStart => LogStartToNote > NotedLogStart ? NotedLogStart : LogStartOffset;
+
     /// <summary>What was found damaged or missing when the log was opened. The server writes it to its log.</summary>
     public IReadOnlyList<RecoveryLoss> RecoveryLosses => _state.RecoveryLosses;
 
@@ -166,7 +174,7 @@ public sealed partial class PartitionLog : IDisposable
     {
         var state = new LogState(directory, partition, settings);
         new LogLoader(state, opening, nowMs).Load();
-        return new PartitionLog(state) { Opening = opening };
+        return new PartitionLog(state, opening);
     }
 
     /// <summary>
@@ -474,7 +482,7 @@ public sealed partial class PartitionLog : IDisposable
     {
         var state = new LogState(directory, partition, settings) { Path = path };
         new LogLoader(state, opening, nowMs).Load();
-        return new PartitionLog(state) { Opening = opening };
+        return new PartitionLog(state, opening);
     }
 
     /// <summary>Writer: renames the folder durably. Throws <see cref="DiskException"/>.</summary>

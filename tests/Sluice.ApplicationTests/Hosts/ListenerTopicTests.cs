@@ -30,7 +30,13 @@ public sealed class ListenerTopicTests : TestHost
         App.MapTopic("pay", See).WithGroup("g").WithRetry(1, TimeSpan.FromSeconds(1)).WithDeadLetter();
         if (comesLater) await App.StartAsync(Token);
         if (comesLater) await Until.TrueAsync(async () => await DescribeHealthAsync("pay") == "The topic pay doesn't exist.");
-        var configs = new Dictionary<string, string> { ["min.insync.replicas"] = "3", ["flush.messages"] = "1", ["retention.ms"] = "-1" };
+        var configs = new Dictionary<string, string>
+        {
+            ["min.insync.replicas"] = "3",
+            ["flush.messages"] = "1",
+            ["sluice.flush.before.ack"] = "false",
+            ["retention.ms"] = "-1",
+        };
         await Kafka.Admin.CreateTopicAsync("pay", 2, 3, configs, Token);
         if (!comesLater) await App.StartAsync(Token);
 

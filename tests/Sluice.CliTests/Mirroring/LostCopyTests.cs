@@ -68,6 +68,7 @@ public sealed class LostCopyTests : MirrorPair
     [Fact]
     public async Task The_way_back_returns_the_originals_that_were_lost()
     {
+        await StopFlushingAsync(Old);
         await WriteAsync(Old, "ab");
         Mirror(Old, New);
         await CutPowerAsync(Old);
@@ -101,6 +102,7 @@ public sealed class LostCopyTests : MirrorPair
     [Fact]
     public async Task A_source_that_has_lost_its_end_is_noticed_although_compaction_has_removed_that_offset()
     {
+        await StopFlushingAsync(Old);
         await SetAsync(Old, Topic, ConfigChange.Set("cleanup.policy", "compact"), ConfigChange.Set("max.compaction.lag.ms", "60000"));
         await WriteAsync(Old, "a");
         Mirror(Old, New);
@@ -137,7 +139,7 @@ public sealed class LostCopyTests : MirrorPair
         Mirror(Old, New);
         await New.Brokers[0].StopAsync(Token);
         await New.Brokers[0].StartAsync(Token);
-        await SetAsync(New, MirrorNotes.Topic, ConfigChange.Set("flush.messages", "1"));
+        await StopFlushingAsync(New);
         await write();
         Mirror(Old, New);
         await CutPowerAsync(New);

@@ -66,6 +66,10 @@ public abstract class MirrorPair : IAsyncLifetime
         WaitFor(async () => await FindAsync(cluster, OffsetSpec.Latest) == end);
     }
 
+    /// <summary>The topic loses in a power cut what it gets from now on, as it would with Apache Kafka.</summary>
+    protected static Task StopFlushingAsync(TestCluster cluster) =>
+        SetAsync(cluster, Topic, ConfigChange.Set("sluice.flush.before.ack", "false"));
+
     protected static void WaitFor(Func<Task<bool>> condition) => Assert.True(Until.Holds(() => condition().GetAwaiter().GetResult()));
 
     /// <summary>Returns values and offsets, such as "a0 b1".</summary>

@@ -180,6 +180,7 @@ public sealed class MirrorTests : MirrorPair
     [Fact]
     public async Task A_source_that_has_lost_its_end_is_noticed_although_it_has_grown_again()
     {
+        await StopFlushingAsync(Old);
         await WriteAsync(Old, "a");
         Mirror(Old, New);
         await Old.Brokers[0].CutPowerAsync();

@@ -141,11 +141,24 @@ public sealed class TestClusterTests
     }
 
     [Fact]
-    public async Task What_was_not_flushed_is_gone_after_a_power_cut()
+    public async Task An_acknowledged_record_survives_a_power_cut()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(cancellationToken: Token);
         string topic = await cluster.NewTopicAsync();
         await using KafkaClient client = cluster.CreateClient();
+        await client.ProduceAsync(topic, "flushed", cancellationToken: Token);
+        await cluster.Brokers[0].CutPowerAsync();
+        await cluster.Brokers[0].StartAsync(Token);
+        Assert.Single(await cluster.Topic(topic).ReadAsync<string>(Token));
+    }
+
+    [Fact]
+    public async Task What_was_not_flushed_is_gone_after_a_power_cut()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(cancellationToken: Token);
+        await using KafkaClient client = cluster.CreateClient();
+        const string topic = "unflushed";
+        await client.Admin.CreateTopicAsync(topic, 1, 1, new Dictionary<string, string> { ["sluice.flush.before.ack"] = "false" }, Token);
         await client.ProduceAsync(topic, "unflushed", cancellationToken: Token);
         await cluster.Brokers[0].KillAsync();
         await cluster.Brokers[0].StartAsync(Token);

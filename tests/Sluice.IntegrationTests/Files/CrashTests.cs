@@ -27,7 +27,7 @@ public sealed class CrashTests : IDisposable
     [InlineData(true)]
     public void Nothing_acknowledged_is_lost_when_the_node_is_killed_under_load(bool flushBeforeAck)
     {
-        string[] command = Formatted(_directory, flushBeforeAck ? ["sluice.log.flush.before.ack=true"] : []);
+        string[] command = Formatted(_directory, flushBeforeAck ? [] : ["sluice.log.flush.before.ack=false"]);
         for (int round = 0; round < Rounds; round++)
         {
             using NodeProcess node = NodeProcess.Serve(command);

@@ -3,8 +3,8 @@ using Sluice.TestKit.Histories;
 namespace Sluice.Scenarios.Power;
 
 /// <summary>
-/// Cuts the power of all nodes at once while producers write: <c>./campaign power</c>. With <c>sluice.log.flush.before.ack</c>, every
-/// acknowledged record must be there. Without it, some must be lost, or the cuts would prove nothing.
+/// Cuts the power of all nodes at once while producers write: <c>./campaign power</c>. With default settings, every acknowledged
+/// record must be there. With flushing turned off, some must be lost, or the cuts would prove nothing.
 /// </summary>
 internal sealed class PowerCampaign(Campaign campaign)
 {
@@ -33,13 +33,13 @@ internal sealed class PowerCampaign(Campaign campaign)
 
     private async Task PlayAsync(ProcessCluster cluster, bool flushes)
     {
-        string setting = $"sluice.log.flush.before.ack={(flushes ? "true" : "false")}";
+        string[] settings = flushes ? [] : ["sluice.log.flush.before.ack=false"];
         PowerDisk[] disks = [.. cluster.Nodes.Select(node => campaign.Own(new PowerDisk(node)))];
         foreach (PowerDisk disk in disks) disk.Create(_fileSystem);
-        await cluster.StartAsync(setting);
+        await cluster.StartAsync(settings);
         (IReadOnlyList<string> problems, int acknowledged) = await CutUnderLoadAsync(cluster, disks);
         int lost = problems.Count(static problem => problem.Contains(" is lost: ", StringComparison.Ordinal));
-        Console.WriteLine($"{setting}: {lost:N0} of {acknowledged:N0} acknowledged records are lost");
+        Console.WriteLine($"{(flushes ? "default settings" : settings[0])}: {lost:N0} of {acknowledged:N0} acknowledged records are lost");
         if (flushes) campaign.Report(problems);
         else if (lost == 0) campaign.Report("Nothing was lost without flushes, so the cuts prove nothing.");
     }

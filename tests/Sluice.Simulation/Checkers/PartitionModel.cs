@@ -16,6 +16,7 @@ internal sealed class PartitionModel(string name, bool hasRetention, Tally tally
     private readonly Dictionary<long, long> _offsets = [];
     private long _forgottenBefore;
     private long _settledStart;
+    private long _trimmedTo;
 
     public string Name { get; } = name;
 
@@ -31,7 +32,7 @@ internal sealed class PartitionModel(string name, bool hasRetention, Tally tally
     /// <summary>The largest offset that a DeleteRecords request named, whether it was answered or not.</summary>
     public long DeletedUpTo { get; set; }
 
-    /// <summary>The largest start of the log that a client was told. A crash may set the start back, as in Kafka.</summary>
+    /// <summary>The largest start of the log that a client was told. A crash may undo what retention has removed.</summary>
     public long SeenStart { get; private set; }
 
     /// <summary>The largest high watermark that a client was told.</summary>
@@ -93,6 +94,9 @@ internal sealed class PartitionModel(string name, bool hasRetention, Tally tally
         _forgottenBefore = Math.Max(_forgottenBefore, offset);
     }
 
+    /// <summary>DeleteRecords was confirmed, so no crash may bring back the records before this offset.</summary>
+    public void OnTrimmed(long offset) => _trimmedTo = Math.Max(_trimmedTo, offset);
+
     /// <summary>The node stopped in order: the start of the log is on disk.</summary>
     public void OnCleanStop() => _settledStart = SeenStart;
 
@@ -100,7 +104,7 @@ internal sealed class PartitionModel(string name, bool hasRetention, Tally tally
     /// A log directory can't be used in the next life. If its disk already failed in the last step of a move, only its checkpoints know
     /// where the moved log begins, and deleted records may come back.
     /// </summary>
-    public void OnDirectoryFailed() => _settledStart = 0;
+    public void OnDirectoryFailed() => _settledStart = _trimmedTo = 0;
 
     /// <summary>The machine lost power. A log start may go back, because the file system may bring deleted segments back.</summary>
     public void OnPowerLost(bool mayLose)
@@ -134,6 +138,8 @@ internal sealed class PartitionModel(string name, bool hasRetention, Tally tally
         {
             throw new ViolationException("deleted-again", $"{Name} begins at {logStart}, but began at {_settledStart} at an orderly stop");
         }
+        if (logStart < _trimmedTo)
+            throw new ViolationException("trim-undone", $"{Name} begins at {logStart}, but DeleteRecords has confirmed {_trimmedTo}");
         long promised = Math.Max(End, SeenHighWatermark);
         if (logEnd < promised && !MayLose)
         {

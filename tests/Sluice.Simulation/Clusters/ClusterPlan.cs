@@ -126,7 +126,7 @@ internal sealed class ClusterPlan
 
     private static List<(string, string)> DrawSettings(Prng random, bool isFlushing, int replicas, int minInSync) =>
     [
-        ("sluice.log.flush.before.ack", isFlushing ? "true" : "false"),
+        .. NoFlushing.Unless(isFlushing),
         ("min.insync.replicas", Text(minInSync)),
         ("default.replication.factor", Text(replicas)),
         ("offsets.topic.replication.factor", Text(replicas)),

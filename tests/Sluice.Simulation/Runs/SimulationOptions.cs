@@ -141,7 +141,7 @@ internal sealed record SimulationOptions
         string[] directories = [.. Enumerable.Range(0, 1 + random.NextInt(3)).Select(i => $"/data/{(char)('a' + i)}")];
         List<(string, string)> properties =
         [
-            ("sluice.log.flush.before.ack", flushBeforeAck ? "true" : "false"),
+            .. NoFlushing.Unless(flushBeforeAck),
             ("log.dirs", string.Join(',', directories)),
             ("auto.create.topics.enable", "false"),
             ("offsets.topic.num.partitions", "2"),

@@ -33,7 +33,7 @@ internal sealed class SickPlan
         [
             ("min.insync.replicas", "2"), ("default.replication.factor", "3"), ("offsets.topic.num.partitions", $"{Brokers}"),
             ("sluice.demotion.hold.ms", $"{1000 + random.NextInt(5000)}"),
-            ("sluice.log.flush.before.ack", random.NextInt(3) == 0 ? "true" : "false"),
+            .. NoFlushing.Unless(isFlushing: random.NextInt(3) != 1),
             ("log.dirs", random.NextInt(2) == 0 ? DataDirectory : $"{DataDirectory},/more"),
             ("metadata.log.dir", random.NextInt(2) == 0 ? DataDirectory : "/metadata"),
             ("log.roll.ms", $"{2000 + random.NextInt(60_000)}"),

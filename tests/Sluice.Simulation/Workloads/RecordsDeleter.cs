@@ -35,5 +35,6 @@ internal sealed class RecordsDeleter(World world, string name) : ClientProcess(w
             throw new ViolationException("not-deleted", $"{target.Model.Name} begins at {told.LowWatermark} after {offset} was asked for");
         }
         target.Model.ShowStart(told.LowWatermark, Name);
+        target.Model.OnTrimmed(offset);
     }
 }

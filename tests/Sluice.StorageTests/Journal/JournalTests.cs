@@ -21,7 +21,7 @@ public sealed partial class JournalTests : IDisposable
     private const long Now = LogFixture.Now;
     private static readonly int BatchBytes = new Batch().Bytes().Length;
 
-    private readonly LogFixture _fixture = new();
+    private readonly LogFixture _fixture = new(LogFixture.Flushing);
     private readonly FlushJournal _journal;
 
     public JournalTests()
@@ -358,7 +358,7 @@ public sealed partial class JournalTests : IDisposable
     {
         using var folder = new TemporaryFolder();
         IDisk disk = isPortable || !OperatingSystem.IsLinux() ? new ReopeningDisk(new PortableDisk()) : new LinuxDisk();
-        using var real = new LogFixture(disk: disk, root: folder.Path);
+        using var real = new LogFixture(LogFixture.Flushing, disk: disk, root: folder.Path);
         FlushJournal journal = real.Directory.StartJournal();
         FlushAlone(real, 'a');
         int overhead = JournalEntry.HeaderSize + new Batch { ValueSize = 1_000 }.Bytes().Length - 1_000;

@@ -13,7 +13,7 @@ namespace Sluice.Tests.Storage.Journal;
 /// <summary>Where the journal takes its bytes from, and how it uses a file that is written past the page cache.</summary>
 public sealed class JournalWriteTests : IDisposable
 {
-    private readonly LogFixture _fixture = new();
+    private readonly LogFixture _fixture = new(LogFixture.Flushing);
     private readonly UncachedFile _file = new();
     private readonly FlushJournal _journal;
 

@@ -18,6 +18,7 @@ internal sealed class LogFixture : IDisposable
     public const long Now = 1_000_000;
     public static readonly TopicPartition Name = new("t", 0);
     public static readonly Uuid TopicId = new(7, 8);
+    public static readonly LogSettings Flushing = new() { VerifyTransactions = false, FlushBeforeAck = true };
     private PartitionLog? _log;
 
     public LogFixture(

@@ -25,6 +25,9 @@ internal sealed class UpCluster(StopSignals signals, string? logLevel, Output ou
         "controller.quorum.voters", "controller.quorum.bootstrap.servers", "log.dir", "log.dirs", "metadata.log.dir",
     ];
 
+    /// <summary>Settings of all nodes that environment variables and overrides win over.</summary>
+    public IReadOnlyList<RawSetting> Assumed { get; init; } = [];
+
     /// <summary>Runs the nodes until all of them have ended.</summary>
     /// <param name="count">The number of nodes.</param>
     /// <param name="folder">The folder for all of them.</param>
@@ -44,7 +47,7 @@ internal sealed class UpCluster(StopSignals signals, string? logLevel, Output ou
         CheckSettings(overrides);
         CheckControllers(nodes, folder);
         CheckPorts(nodes);
-        foreach (ClusterNode node in nodes) node.WriteSettings(nodes, overrides);
+        foreach (ClusterNode node in nodes) node.WriteSettings(nodes, [.. Assumed, .. overrides]);
         Format(nodes, folder);
         NodeProcess[] processes = [.. nodes.Select(node => new NodeProcess(node, logLevel, output))];
         signals.OnStop(() =>

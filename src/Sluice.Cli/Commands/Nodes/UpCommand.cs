@@ -20,7 +20,10 @@ internal sealed class UpCommand(Output output)
         HelpName = "DIRECTORY", Description = "The data directory. Default: sluice/dev in the user's data directory.",
     };
 
-    private readonly Option<bool> _ephemeral = new("--ephemeral") { Description = "Uses a temporary directory and deletes it at the end." };
+    private readonly Option<bool> _ephemeral = new("--ephemeral")
+    {
+        Description = "Uses a temporary directory and deletes it at the end. Records are not flushed.",
+    };
 
     private readonly Option<string?> _port = new("--port")
     {
@@ -94,7 +97,9 @@ internal sealed class UpCommand(Output output)
         using EphemeralDirectory? temporary = isEphemeral ? new EphemeralDirectory() : null;
         if (temporary is not null) flags.AddRange(UpSettings.ForDirectory(temporary.Path, "--ephemeral"));
         flags.AddRange(SettingsLoader.ParseOverrides(parsed.GetValue(_overrides) ?? []));
-        BrokerSettings settings = SettingsLoader.Load(UpSettings.Defaults(hasOtherPort: parsed.GetValue(_port) is not null), flags, output);
+        ServerProperties assumed = UpSettings.Defaults(hasOtherPort: parsed.GetValue(_port) is not null);
+        if (isEphemeral) assumed.Set(UpSettings.NoFlushing.Name, UpSettings.NoFlushing.Value, UpSettings.NoFlushing.Origin);
+        BrokerSettings settings = SettingsLoader.Load(assumed, flags, output);
         var run = new BrokerRun(signals, logLevel, output)
         {
             // With --ephemeral, directories that --override names are not deleted.
@@ -120,7 +125,7 @@ internal sealed class UpCommand(Output output)
         StopSignals signals = ListenForStop(parsed);
         using EphemeralDirectory? temporary = isEphemeral ? new EphemeralDirectory() : null;
         string folder = temporary?.Path ?? (data is null ? UpSettings.DefaultClusterDirectory() : Path.GetFullPath(data));
-        return new UpCluster(signals, parsed.GetValue(_logLevel), output).Run(
+        return new UpCluster(signals, parsed.GetValue(_logLevel), output) { Assumed = isEphemeral ? [UpSettings.NoFlushing] : [] }.Run(
             nodes, folder, UpSettings.FirstPort(parsed.GetValue(_port), nodes),
             [.. SettingsLoader.ParseOverrides(parsed.GetValue(_overrides) ?? [])]);
     }

@@ -26,6 +26,9 @@ internal static class UpSettings
         "share.coordinator.state.topic.replication.factor", "share.coordinator.state.topic.min.isr",
     ];
 
+    /// <summary>What <c>--ephemeral</c> assumes: data that is deleted at the end need not survive a power cut.</summary>
+    public static readonly RawSetting NoFlushing = new(OwnSettings.FlushBeforeAck, "false", "--ephemeral");
+
     /// <summary>What one node on a developer's machine needs.</summary>
     /// <param name="hasOtherPort">With <c>--port</c>, the console and the registry leave their usual ports to a first node.</param>
     public static ServerProperties Defaults(bool hasOtherPort = false)

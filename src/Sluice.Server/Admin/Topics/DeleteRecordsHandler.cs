@@ -13,7 +13,7 @@ namespace Sluice.Server.Admin.Topics;
 
 /// <summary>
 /// 21 DeleteRecords (KIP-107): moves the start of logs forward, so that earlier records can't be read any more. Retention deletes their
-/// segments later. The response follows when no replica has the records any more.
+/// segments later. The response follows when all living replicas have the new start on their disks.
 /// </summary>
 internal sealed class DeleteRecordsHandler(PublishedView published) : RequestHandler<DeleteRecordsRequest>
 {

@@ -8,8 +8,8 @@ using Sluice.Server.Replicas.Partitions;
 namespace Sluice.Server.Admin.Topics;
 
 /// <summary>
-/// A DeleteRecords request that waits until no living replica has the records any more. Otherwise they would come back if the leader died
-/// now. Such requests are rare, so partitions have no list for them: the request looks at its partitions again and again.
+/// A DeleteRecords request that waits until each living replica has the new log start on its disk. Otherwise a crash or an election would
+/// bring the records back. Such requests are rare, so partitions have no list for them: the request looks at them again and again.
 /// </summary>
 internal sealed class DeletionWait(RequestContext context, PublishedView published, DeleteRecordsResponse response) : LaneTimer, ILaneWork
 {
@@ -49,7 +49,8 @@ internal sealed class DeletionWait(RequestContext context, PublishedView publish
     {
         var low = new LowWatermark(published.Current);
         ErrorCode error = partition.UseLogAsLeader(-1, ref low, static (log, leader, ref found) =>
-            found.Offset = leader!.FindLowWatermark(log.LogStartOffset, found.IsAlive));
+            (found.Own, found.Offset) = (log.DurableLogStart, leader!.FindLowWatermark(log.DurableLogStart, found.IsAlive)));
+        if (error == ErrorCode.None && low.Own < offset) partition.Services.SaveLogStarts?.Invoke();
         result.ErrorCode = (short)error;
         result.LowWatermark = error == ErrorCode.None ? low.Offset : -1;
         return error != ErrorCode.None || low.Offset >= offset;
@@ -57,6 +58,8 @@ internal sealed class DeletionWait(RequestContext context, PublishedView publish
 
     private struct LowWatermark(BrokerView view)
     {
+        public long Own { get; set; }
+
         public long Offset { get; set; }
 
         public readonly Func<int, bool> IsAlive { get; } = id => view.Image.Cluster.Broker(id) is { Fenced: false };

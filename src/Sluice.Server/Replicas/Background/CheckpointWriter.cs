@@ -85,7 +85,10 @@ internal sealed class CheckpointWriter(IReadOnlyList<LogDirectory> directories)
     /// <summary>Writes up to which offsets the logs were compacted, unless the files say so already.</summary>
     public void WriteCleanerOffsets(IReadOnlyCollection<PartitionLog> logs) => Write(
         logs, static directory => directory.CleanerOffsets, static log => log.CleanerOffset > 0 ? log.CleanerOffset : null,
-        static state => state.CleanerOffset);
+        static state => state.CleanerOffset, skipsUnchanged: true);
+
+    /// <summary>Writes where the logs start, unless the files say so already.</summary>
+    public void WriteLogStarts(IReadOnlyCollection<PartitionLog> logs) => WriteLogStarts(logs, skipsUnchanged: true);
 
     /// <summary>
     /// Writes the recovery points and start offsets of logs that were closed cleanly, so that the next start need not recover them.
@@ -96,16 +99,32 @@ internal sealed class CheckpointWriter(IReadOnlyList<LogDirectory> directories)
     private void WriteRecoveryPoints(IReadOnlyCollection<PartitionLog> logs, Func<PartitionLog, long?> recoveryPointOf)
     {
         Write(logs, static directory => directory.RecoveryPoints, recoveryPointOf, static state => state.RecoveryPoint);
-        Write(logs, static directory => directory.LogStartOffsets, static log => log.LogStartToNote, static state => state.LogStartOffset);
+        WriteLogStarts(logs, skipsUnchanged: false);
+    }
+
+    /// <summary>Also tells each log what is on the disk now, because DeleteRecords waits for that.</summary>
+    private void WriteLogStarts(IReadOnlyCollection<PartitionLog> logs, bool skipsUnchanged)
+    {
+        Write(
+            logs, static directory => directory.LogStartOffsets, static log => log.LogStartToNote, static state => state.LogStartOffset,
+            skipsUnchanged);
+        foreach (PartitionLog log in logs)
+        {
+            using var held = log.Lock.EnterScope();
+            if (!_written.TryGetValue(log.Directory.LogStartOffsets, out List<Entry>? entries)) continue;
+            int index = entries.BinarySearch(new Entry(log.Partition, 0), ByPartition);
+            log.NotedLogStart = index < 0 ? 0 : entries[index].Value;
+        }
     }
 
     /// <summary>
     /// Writes one kind of file in all directories. A log that is being moved is in the files of both its directories, because its copy may
     /// take its place at any moment. Its high watermark follows only then: where the next start finds one, there must be a folder.
+    /// The regular writes don't skip unchanged files, because that finds a failed disk on an idle node.
     /// </summary>
     private void Write(
         IReadOnlyCollection<PartitionLog> logs, Func<LogDirectory, OffsetCheckpointFile> fileOf, Func<PartitionLog, long?> offsetOf,
-        Func<LogOpenState, long> offsetOfMissing)
+        Func<LogOpenState, long> offsetOfMissing, bool skipsUnchanged = false)
     {
         foreach (LogDirectory directory in directories)
         {
@@ -128,14 +147,13 @@ internal sealed class CheckpointWriter(IReadOnlyList<LogDirectory> directories)
                 if (offsets.BinarySearch(0, present, entry, ByPartition) < 0) offsets.Add(entry);
             }
             OffsetCheckpointFile.Sort(offsets);
+            if (skipsUnchanged && _written.GetValueOrDefault(file)?.SequenceEqual(offsets) == true) continue;
             Write(directory, file, offsets);
         }
     }
 
-    /// <summary>The other files are also written when they are unchanged, because that finds a failed disk on an idle node.</summary>
     private void Write(LogDirectory directory, OffsetCheckpointFile file, List<Entry> offsets)
     {
-        if (file == directory.CleanerOffsets && _written.GetValueOrDefault(file)?.SequenceEqual(offsets) == true) return;
         _written.Remove(file, out List<Entry>? before);
         try
         {

@@ -44,6 +44,7 @@ internal sealed class Housekeeping
     private readonly List<PartitionLog> _openLogs = [];
     private Instant _forgetAt;
     private Instant _makeRoomAt = Instant.Never;
+    private bool _areLogStartsDue; // set on any lane
     private bool _areLogsOpen;
     private bool _hasStopped;
 
@@ -116,6 +117,20 @@ internal sealed class Housekeeping
         _onWritten.Add(onWritten);
         if (_onWritten.Count == 1) Lane.Post(_ => WriteCheckpoints());
     });
+
+    /// <summary>
+    /// Writes where the logs start, if the disk has room. Callers watch <see cref="PartitionLog.DurableLogStart"/>, and ask again while it
+    /// is behind. One write serves all who ask at about the same time. Can be called from any lane.
+    /// </summary>
+    public void SaveLogStarts()
+    {
+        if (Interlocked.Exchange(ref _areLogStartsDue, true)) return;
+        Lane.Post(_ =>
+        {
+            Volatile.Write(ref _areLogStartsDue, false);
+            if (_areLogsOpen) _checkpoints.WriteIfRoom(() => _checkpoints.WriteLogStarts(OpenLogs()));
+        });
+    }
 
     /// <summary>Writes up to which offsets the logs were compacted. Can be called from any lane.</summary>
     public void WriteCleanerOffsets() => Lane.Post(_ =>

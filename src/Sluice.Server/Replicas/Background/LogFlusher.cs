@@ -13,7 +13,7 @@ namespace Sluice.Server.Replicas.Background;
 /// Flushes the logs of one directory on its own lanes, because a flush (fsync) may take long. If more flushes of a partition are requested
 /// while it is being flushed, a single further one serves them all. A partition always uses the same lane, so it is never flushed twice at
 /// the same time. There are several lanes because a file system can write simultaneous flushes together.
-/// <para>With <c>sluice.log.flush.before.ack</c>, a log that has only a few new bytes goes to the <see cref="SharedFlusher"/>.</para>
+/// <para>A log that flushes before it acknowledges, and has only a few new bytes, goes to the <see cref="SharedFlusher"/>.</para>
 /// </summary>
 internal sealed class LogFlusher
 {
@@ -21,20 +21,17 @@ internal sealed class LogFlusher
 
     private readonly FlushLane[] _lanes = new FlushLane[LaneCount];
     private readonly LogDirectory _directory;
-    private readonly SharedFlusher? _shared;
+    private readonly SharedFlusher _shared;
 
     /// <param name="scheduler">Creates the lanes.</param>
     /// <param name="io">Shows a flush that hangs.</param>
     /// <param name="directory">The log directory.</param>
-    /// <param name="sharesFlushes">True if the directory gets a journal.</param>
     /// <param name="onMoved">Requests the flush of a partition that was moved to another directory after it was requested here.</param>
     /// <param name="fault">Called if a lane fails.</param>
-    public LogFlusher(
-        IScheduler scheduler, IoWatch io, LogDirectory directory, bool sharesFlushes, Action<Partition> onMoved,
-        Action<Lane, Exception> fault)
+    public LogFlusher(IScheduler scheduler, IoWatch io, LogDirectory directory, Action<Partition> onMoved, Action<Lane, Exception> fault)
     {
         _directory = directory;
-        if (sharesFlushes) _shared = new SharedFlusher(scheduler, io, directory, FlushAlone, fault);
+        _shared = new SharedFlusher(scheduler, io, directory, FlushAlone, fault);
         for (int i = 0; i < LaneCount; i++)
         {
             var settings = new LaneSettings($"flusher-{directory.Path}-{i}", MailboxCapacity: 65_536);
@@ -47,7 +44,7 @@ internal sealed class LogFlusher
     public void RequestFlush(Partition partition)
     {
         if (!partition.TryRequestFlush()) return;
-        if (CanShare(partition)) _shared!.Add([partition]);
+        if (CanShare(partition)) _shared.Add([partition]);
         else FlushAlone(partition);
     }
 
@@ -68,7 +65,7 @@ internal sealed class LogFlusher
             (all[sharing], all[i]) = (all[i], all[sharing]);
             sharing++;
         }
-        _shared?.Add(all[..sharing]);
+        _shared.Add(all[..sharing]);
     }
 
     /// <summary>Runs <paramref name="action"/> on a lane when the partition's current flush, if there is one, has ended.</summary>
@@ -84,31 +81,29 @@ internal sealed class LogFlusher
         foreach (LogFlusher flusher in flushers)
         {
             second.AddRange(flusher._lanes.Select(static flushes => flushes.Lane));
-            if (flusher._shared is not { } shared) continue;
+            SharedFlusher shared = flusher._shared;
             first.Add(shared.Lane);
             if (!closesJournals) continue;
             shared.Close();
             second.Add(shared.RetiringLane);
         }
-        if (first.Count == 0) second.Drain(onDrained);
-        else first.Drain(() => second.Drain(onDrained));
+        first.Drain(() => second.Drain(onDrained));
     }
 
     /// <summary>How long the flushes took, for each lane.</summary>
-    public IEnumerable<Histogram> Times => _lanes.Select(static flushes => flushes.Times).Concat(_shared is null ? [] : [_shared.Times]);
+    public IEnumerable<Histogram> Times => _lanes.Select(static flushes => flushes.Times).Append(_shared.Times);
 
     /// <summary>Stops the lanes when they have finished their current work.</summary>
     public void Stop(IScheduler scheduler)
     {
         foreach (FlushLane lane in _lanes) scheduler.Stop(lane.Lane);
-        if (_shared is null) return;
         scheduler.Stop(_shared.Lane);
         scheduler.Stop(_shared.RetiringLane);
     }
 
     private bool CanShare(Partition partition)
     {
-        if (_shared is null || partition.Log is not { } log) return false;
+        if (partition.Log is not { } log) return false;
         using var held = log.Lock.EnterScope();
         return LogTail.Of(log.State) is not null;
     }

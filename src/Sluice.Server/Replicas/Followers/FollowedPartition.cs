@@ -53,6 +53,12 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>True if the last request only asks where the log starts and what is committed, because the disk is full.</summary>
     public bool WantsOnlyOffsets { get; private set; }
 
+    /// <summary>
+    /// True if the last request named an earlier log start, because the current one was not on the disk yet. The leader confirms
+    /// DeleteRecords by what its followers name.
+    /// </summary>
+    public bool OwesLogStart { get; private set; }
+
     /// <summary>The last leader epoch of the log at that time.</summary>
     public int RequestedLogEpoch { get; private set; } = -1;
 
@@ -83,21 +89,22 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
         if (partition.HasLostRecords) return null;
         var end = new LogEnd();
         partition.UseLog(ref end, static (log, _, ref found) =>
-            found = new LogEnd(log.LogEndOffset, log.LogStartOffset, log.LatestEpoch, IsKnown: true));
+            found = new LogEnd(log.LogEndOffset, log.LogStartOffset, log.DurableLogStart, log.LatestEpoch, IsKnown: true));
         if (!end.IsKnown) return null;
         RequestedEpoch = LeaderEpoch;
         (RequestedOffset, RequestedLogEpoch) = (end.Offset, end.Epoch);
         WantsOnlyOffsets = partition.LacksSpace;
+        OwesLogStart = end.DurableStart < end.StartOffset;
         return new FetchRequestPartition
         {
             Partition = partition.Name.Partition,
             CurrentLeaderEpoch = LeaderEpoch,
             FetchOffset = end.Offset,
             LastFetchedEpoch = end.Epoch,
-            LogStartOffset = end.StartOffset,
+            LogStartOffset = end.DurableStart,
             PartitionMaxBytes = WantsOnlyOffsets ? 1 : maxBytes,
         };
     }
 
-    private readonly record struct LogEnd(long Offset, long StartOffset, int Epoch, bool IsKnown);
+    private readonly record struct LogEnd(long Offset, long StartOffset, long DurableStart, int Epoch, bool IsKnown);
 }

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Protocol.Messages;
+using Sluice.Replication.Following;
 using Sluice.Server.Settings;
 
 namespace Sluice.Server.Replicas.Followers;
@@ -15,9 +16,13 @@ internal sealed class FollowerSession(ReplicationSettings settings)
     /// </summary>
     private const int IdleWaitFactor = 2;
 
+    /// <summary>How long a fetch may wait while a log start is being written, so that the next one tells the leader soon.</summary>
+    private const int LogStartWaitMs = 20;
+
     // These are lists, because a set that once had all partitions would cost that much each time it is cleared.
     private readonly List<FollowedPartition> _changed = []; // those without HasChanged have left again
     private readonly List<(Uuid TopicId, int Index)> _forgotten = [];
+    private readonly List<FollowedPartition> _owingLogStarts = [];
     private int _count; // of the partitions in the session
     private int _id;
     private int _epoch;
@@ -75,6 +80,7 @@ internal sealed class FollowerSession(ReplicationSettings settings)
     /// </summary>
     public FetchRequest? CreateRequest(IEnumerable<FollowedPartition> all, int maxBytes, Instant now)
     {
+        RepeatOwedLogStarts();
         if (HasReturningPartition()) _epoch = 0;
         if (_epoch == 0) BeginAnew(all, now);
         var request = new FetchRequest
@@ -87,9 +93,24 @@ internal sealed class FollowerSession(ReplicationSettings settings)
         };
         AddChanged(request, now);
         AddForgotten(request);
+        if (_owingLogStarts is [var first, ..])
+        {
+            first.Partition.Services.SaveLogStarts?.Invoke();
+            request.MaxWaitMs = Math.Min(request.MaxWaitMs, LogStartWaitMs);
+        }
         if (_count > 0) return request;
         _epoch = 0; // the next request closes this session and begins another one
         return null;
+    }
+
+    /// <summary>A partition that is busy or paused is named again anyway, when it is ready.</summary>
+    private void RepeatOwedLogStarts()
+    {
+        foreach (FollowedPartition partition in _owingLogStarts)
+        {
+            if (partition is { IsInSession: true, State: FollowerState.Ready }) OnChanged(partition);
+        }
+        _owingLogStarts.Clear();
     }
 
     /// <summary>
@@ -130,6 +151,7 @@ internal sealed class FollowerSession(ReplicationSettings settings)
             if (topic is null || topic.TopicId != partition.Key.TopicId)
                 request.Topics.Add(topic = new FetchRequestTopic { TopicId = partition.Key.TopicId });
             topic.Partitions.Add(wanted);
+            if (partition.OwesLogStart) _owingLogStarts.Add(partition);
             if (!partition.IsInSession) _count++;
             partition.IsInSession = true;
         }

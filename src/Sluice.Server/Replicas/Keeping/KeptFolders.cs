@@ -80,7 +80,7 @@ internal sealed class KeptFolders(
             static loss => loss.Kind == RecoveryLossKind.Removed && loss.EndOffset > loss.FirstOffset);
         var history = new LogHistory(
             opening.HighWatermark, HasLostRecords: log.FirstLostOffset is not null || (hasRemovedBatches && !isAfterPowerCut),
-            IsNew: false, MayLackWrites: isAfterPowerCut && !services.Partitions.FlushBeforeAck,
+            IsNew: false, MayLackWrites: isAfterPowerCut && !ofTopic.FlushBeforeAck,
             IsOldCopy: state?.MayBeIn(services.NodeId, directory.Id) != true);
         KeptLogFile file = KeptLog.CreateSeal(log, history, state?.LeaderEpoch ?? -1);
         log.Close(clean: true);

@@ -8,7 +8,7 @@ namespace Sluice.Server.Replicas.Partitions;
 /// <param name="HighWatermark">All records below this offset are committed.</param>
 /// <param name="FlushedEnd">All records below this offset are on disk.</param>
 /// <param name="FlushIsDue">
-/// True if the acknowledgement must wait for a flush, because of <c>sluice.log.flush.before.ack</c> or <c>flush.messages</c>.
+/// True if the acknowledgement must wait for a flush, because of <see cref="Partition.FlushBeforeAck"/> or <c>flush.messages</c>.
 /// </param>
 /// <param name="HasRolled">True if the append started a new segment. The old one should be flushed soon, but nobody waits for that.</param>
 /// <param name="HasEnoughInSync">False if there are fewer in-sync replicas than <c>min.insync.replicas</c>.</param>

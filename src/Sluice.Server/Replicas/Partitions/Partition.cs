@@ -45,7 +45,6 @@ internal sealed partial class Partition
         Services = services;
         Name = name;
         TopicId = topicId;
-        FlushBeforeAck = services.FlushBeforeAck;
         IsInternal = TopicNames.IsInternal(name.Topic);
         _log = log;
         _lock = log?.Lock ?? new LeafLock();
@@ -63,10 +62,8 @@ internal sealed partial class Partition
 
     public PartitionServices Services { get; }
 
-    /// <summary>
-    /// True if only flushed records count as committed, so that acknowledgements wait for the disk (<c>sluice.log.flush.before.ack</c>).
-    /// </summary>
-    public bool FlushBeforeAck { get; }
+    /// <summary>True if only flushed records count as committed, so that acknowledgements wait for the disk.</summary>
+    public bool FlushBeforeAck => _rules.Log.FlushBeforeAck;
 
     /// <summary>The log, or null if the replica has none or is not served any more.</summary>
     public PartitionLog? Log => _isRetired ? null : _log;
@@ -153,13 +150,16 @@ internal sealed partial class Partition
     public void Configure(LogSettings settings)
     {
         bool concernsSchedule = (settings.ScheduleTarget ?? _rules.Log.ScheduleTarget) is not null;
+        bool changesFlushing = settings.FlushBeforeAck != FlushBeforeAck;
         using (_lock.EnterScope())
         {
             _rules = new TopicRules(settings);
             if (_log is not null) _log.Settings = settings;
-            if (_leader is not null) _leader.MinInSyncReplicas = settings.MinInSyncReplicas;
+            _leader?.MinInSyncReplicas = settings.MinInSyncReplicas;
+            _leader?.FlushBeforeAck = settings.FlushBeforeAck;
         }
 
+        if (changesFlushing) OnFlushingChanged();
         if (concernsSchedule) Services.OnScheduleChanged?.Invoke(this);
     }
 
@@ -373,6 +373,22 @@ internal sealed partial class Partition
         if (_log is null || _log.Directory.IsOffline) return OfflineError;
         if (_leader is not { LeaderEpoch: var leaderEpoch }) return ErrorCode.NotLeaderOrFollower;
         return CompareEpochs(currentLeaderEpoch, leaderEpoch);
+    }
+
+    /// <summary>
+    /// Without flushing, records that only waited for the leader's disk are committed at once. With it, the records that were appended
+    /// before need a flush that nobody has asked for: on a leader they would stay hidden, and a follower has reported them as safe.
+    /// </summary>
+    private void OnFlushingChanged()
+    {
+        var wake = new WakeList();
+        Instant now = Clock.Now(Services.Time);
+        using (_lock.EnterScope())
+        {
+            if (_leader is { } leader && leader.TryAdvanceHighWatermark(now)) OnLogChanged(_log!, leader, now, wake);
+        }
+        wake.PostAll();
+        if (FlushBeforeAck) Services.RequestFlush?.Invoke(this);
     }
 
     /// <summary>Appends to the log, and tells its directory how long that took. Returns the time at its end.</summary>

@@ -10,9 +10,8 @@ namespace Sluice.Server.Replicas.Partitions;
 
 /// <summary>What the partitions of a node share.</summary>
 /// <param name="DirectoryLanes">The lanes that write to a log directory while its disk is slow.</param>
-/// <param name="FlushBeforeAck"><c>sluice.log.flush.before.ack</c>.</param>
 /// <param name="Time">Measures writes. The time of a lane cannot, because it does not change during a step.</param>
-internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool FlushBeforeAck, TimeProvider Time)
+internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, TimeProvider Time)
 {
     /// <summary>The traffic of all partitions that this node has deleted, so that its totals never decrease.</summary>
     public PartitionTraffic Deleted { get; } = new();
@@ -28,6 +27,9 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
 
     /// <summary>Asks for a flush of the whole log of a partition. Called on any lane and without a lock.</summary>
     public Action<Partition>? RequestFlush { get; init; }
+
+    /// <summary>Asks for a checkpoint of the log start offsets. Called on any lane and without a lock.</summary>
+    public Action? SaveLogStarts { get; init; }
 
     /// <summary>Has the lease within which a leader acknowledges records that no follower has.</summary>
     public NodeStanding Standing { get; init; } = new();

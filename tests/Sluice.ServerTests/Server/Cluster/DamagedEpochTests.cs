@@ -47,7 +47,7 @@ public sealed class DamagedEpochTests
     [Fact]
     public void An_epoch_that_only_unflushed_batches_show_does_not_begin_in_a_lost_segment()
     {
-        var cluster = new DamagedCluster();
+        var cluster = new DamagedCluster(configs: NoFlushing.OfTopic);
         cluster.Write(10);
         cluster.Roll();
         SteppedMember harmed = cluster.Replicas[2];
@@ -249,7 +249,7 @@ public sealed class DamagedEpochTests
     [Fact]
     public void A_recovery_compares_the_epoch_at_the_end_of_a_segment_with_the_next_one()
     {
-        var cluster = new DamagedCluster();
+        var cluster = new DamagedCluster(configs: NoFlushing.OfTopic);
         cluster.Write(8);
         SteppedMember harmed = cluster.Replicas[1];
         harmed.Kill();
@@ -264,7 +264,7 @@ public sealed class DamagedEpochTests
     [Fact]
     public void A_recovery_moves_no_epoch_that_is_listed_but_lies_behind_the_recovery_point()
     {
-        var cluster = new DamagedCluster(configs: ("flush.messages", "1"));
+        var cluster = new DamagedCluster(replicas: 3, NoFlushing.OfTopic, ("flush.messages", "1"));
         cluster.Write(2);
         cluster.Restart(cluster.Leader(), static () => { });
         cluster.WaitUntilSound();
@@ -345,7 +345,7 @@ public sealed class DamagedEpochTests
     [InlineData(3)]
     public void A_recovery_does_not_move_a_border_of_two_epochs_that_was_never_flushed(int offset)
     {
-        var cluster = new DamagedCluster();
+        var cluster = new DamagedCluster(configs: NoFlushing.OfTopic);
         cluster.Write(2);
         cluster.Restart(cluster.Leader(), static () => { });
         cluster.WaitUntilSound();

@@ -92,6 +92,8 @@ public sealed class DamagedStartTests
     [Fact]
     public void A_first_segment_that_a_crash_had_left_unflushed_is_missed_after_the_next_one()
     {
+        Assert.Equal(ErrorCode.None, _cluster.Leader().Connect().AlterTopic(Topic, NoFlushing.OfTopic));
+        _cluster.WaitFor(() => _cluster.Replicas.All(static one => !Replica(one).FlushBeforeAck));
         _cluster.Write(8);
         SteppedMember harmed = _cluster.Replicas[1];
         harmed.Kill();

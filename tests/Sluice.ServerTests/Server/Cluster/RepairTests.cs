@@ -160,7 +160,7 @@ public sealed class RepairTests
     [Fact]
     public void An_epoch_that_begins_behind_the_last_flushed_batch_does_not_keep_that_from_being_repaired()
     {
-        var cluster = new DamagedCluster();
+        var cluster = new DamagedCluster(configs: NoFlushing.OfTopic);
         cluster.Write(7);
         SteppedMember harmed = cluster.Replicas[2];
         cluster.Restart(harmed, static () => { });

@@ -26,7 +26,8 @@ public sealed class TruncationTests
     [Fact]
     public void Records_that_took_the_place_of_flushed_ones_are_copied_again_after_a_power_cut()
     {
-        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 3, ("min.insync.replicas", "2"), ("flush.messages", "1"));
+        _cluster.Members[0].Connect().CreateTopic(
+            Topic, partitions: 1, replicas: 3, ("min.insync.replicas", "2"), ("flush.messages", "1"), NoFlushing.OfTopic);
         Assert.True(_cluster.RunUntil(() => _cluster.Members.All(static one => one.Broker!.View.Topics.Find(Topic) is not null)));
         Produce("a");
         SteppedMember former = Leader();
@@ -53,7 +54,7 @@ public sealed class TruncationTests
     [InlineData(false)]
     public void A_compacted_log_copies_the_end_of_a_segment_again_that_a_power_cut_took(bool hasRecoveryPoints)
     {
-        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 3);
+        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 3, NoFlushing.OfTopic);
         Assert.True(_cluster.RunUntil(() => _cluster.Members.All(static one => one.Broker!.View.Topics.Find(Topic) is not null)));
         SteppedMember follower = _cluster.Members.First(one => one != Leader());
         PartitionLog log = follower.Broker!.View.Topics.Find(Topic)![0]!.Log!;

@@ -181,7 +181,7 @@ public sealed class UnflushedDamageTests
 
     private static DamagedCluster WriteUnflushed(short replicas)
     {
-        var cluster = new DamagedCluster(replicas);
+        var cluster = new DamagedCluster(replicas, NoFlushing.OfTopic);
         cluster.Write(PerSegment);
         cluster.Pass(12_000); // for the checkpoint of high watermarks
         Assert.All(cluster.Replicas, static one => Assert.Equal(0, Replica(one).Log!.RecoveryPoint));

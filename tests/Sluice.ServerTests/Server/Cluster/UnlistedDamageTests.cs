@@ -32,7 +32,7 @@ public sealed class UnlistedDamageTests
     [Fact]
     public void An_inventory_that_was_made_again_survives_a_power_cut()
     {
-        var cluster = new DamagedCluster();
+        var cluster = new DamagedCluster(configs: NoFlushing.OfTopic);
         cluster.Write(18);
         SteppedMember harmed = cluster.Replicas[1];
         cluster.Restart(harmed, () => AtomicFile.Write(harmed.Disk, Inventory, "damaged"u8));

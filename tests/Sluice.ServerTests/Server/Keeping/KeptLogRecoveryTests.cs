@@ -18,7 +18,9 @@ namespace Sluice.Tests.Server.Keeping;
 /// </summary>
 public sealed class KeptLogRecoveryTests
 {
-    private readonly DamagedCluster _cluster = new(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", "86400000"));
+    private readonly DamagedCluster _cluster =
+        new(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", "86400000"), NoFlushing.OfTopic);
+
     private readonly SteppedClient _client;
     private readonly SteppedMember _follower;
     private readonly Uuid _topicId;

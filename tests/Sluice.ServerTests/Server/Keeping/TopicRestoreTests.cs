@@ -128,7 +128,7 @@ public sealed class TopicRestoreTests
     [Fact]
     public void A_log_that_may_have_lost_unflushed_records_is_restored_only_if_the_loss_is_accepted()
     {
-        Start();
+        Start(NoFlushing.OfNode);
         _node.Disk.SyncAll();
         _client.Produce("t", 0, Batches.Of("d"));
         _client.Send(ApiKey.DeleteTopics, 6, new DeleteTopicsRequest { Topics = [new() { Name = "t" }], TimeoutMs = 1000 });

@@ -21,12 +21,13 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
     public PartitionFixture(LogFixture? log = null, bool flushBeforeAck = false)
     {
         _log = log ?? new LogFixture();
+        Log.Settings = Log.Settings with { FlushBeforeAck = flushBeforeAck };
         Scheduler = new SteppingScheduler(_time, new Prng(1, "partition"));
         Loop = Create("loop-0");
         OtherLoop = Create("loop-1");
         DirectoryLane = Create("append");
         Stage = new AppendCollector(_time);
-        Partition = new Partition(LogFixture.Name, LogFixture.TopicId, _log.Log, new PartitionServices(this, flushBeforeAck, _time)
+        Partition = new Partition(LogFixture.Name, LogFixture.TopicId, _log.Log, new PartitionServices(this, _time)
         {
             LeaderThrottle = new ReplicationThrottle(samples: 11, windowSeconds: 1, _time),
             FollowerThrottle = new ReplicationThrottle(samples: 11, windowSeconds: 1, _time),

@@ -41,7 +41,10 @@ public sealed class ScheduleFailoverTests
     {
         string value = new('x', 1_000);
         Schedule(value, delayMs: 1_000);
-        Assert.True(_cluster.RunUntil(() => Node(2).Broker!.Parts.View.Current.Topics.Find("due")![0]!.Log!.HighWatermark == 1));
+
+        // The last follower has not reported the batch yet, so the leader can't have responded.
+        Assert.True(_cluster.RunUntil(
+            () => _cluster.Members.All(static one => one.Broker!.Parts.View.Current.Topics.Find("due")![0]!.Log!.LogEndOffset == 1)));
         Node(1).Process!.Held = static lane => lane == "scheduler";
         Node(2).Kill();
         Pass(15_000);

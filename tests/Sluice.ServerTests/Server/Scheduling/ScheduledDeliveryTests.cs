@@ -145,8 +145,27 @@ public sealed class ScheduledDeliveryTests
     }
 
     [Fact]
+    public void A_power_cut_keeps_what_was_scheduled_cancelled_and_delivered()
+    {
+        Produce("k", "delivered", In(0));
+        Produce("k", "pending", In(5_000));
+        Produce("k", "cancelled", In(5_000, "reminder"));
+        _node.RunFor(100);
+        Produce("k", "", "sluice-schedule-cancel=reminder");
+
+        _node.Crash(CrashPolicies.LoseUnsynced);
+        _node.Start();
+        _client = _node.Connect();
+        Assert.Equal(["delivered"], Delivered());
+        _node.RunFor(6_000);
+
+        Assert.Equal(["delivered", "pending"], Delivered());
+    }
+
+    [Fact]
     public void Copies_survive_a_power_loss_after_their_originals_were_trimmed()
     {
+        Assert.Equal(ErrorCode.None, _client.AlterTopic("later", NoFlushing.OfTopic));
         Produce("k", "long-lived", In(3_600_000));
         for (int i = 0; i < 4; i++) Produce("k", new string('x', 500_000), In(0));
         _node.RunUntil(() => LogStart() > 0);

@@ -29,7 +29,6 @@ public sealed class BrokerSettingsTests
         Assert.Equal("/tmp/a", settings.Disk.MetadataLogDir);
         Assert.Equal(new QuorumVoter(-1, "127.0.0.1", 19293), Assert.Single(settings.Quorum.BootstrapServers));
         Assert.Equal((3, 8, 104857600), (settings.Network.NetworkThreads, settings.Network.IoThreads, settings.Network.RequestMaxBytes));
-        Assert.False(settings.Disk.FlushBeforeAck);
         Assert.Empty(settings.Warnings);
         Assert.Empty(settings.WithoutEffect);
     }

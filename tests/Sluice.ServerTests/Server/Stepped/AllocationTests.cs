@@ -18,14 +18,15 @@ public sealed class AllocationTests(ITestOutputHelper output)
     private readonly SteppedNode _node = SteppedNode.Running(1, new SteppedOptions { Loops = 1, WatchesLocks = false, MetersDisk = true });
 
     [Theory]
-    [InlineData(1, 0, 4)]
-    [InlineData(1, 1, 4)]
-    [InlineData(1, -1, 4)]
-    [InlineData(1_000, 1, 64)]
-    public void A_produce_allocates_nothing_per_record(int records, int acks, int most)
+    [InlineData(1, 0, 4, "true")]
+    [InlineData(1, 1, 4, "true")]
+    [InlineData(1, -1, 4, "true")]
+    [InlineData(1, -1, 4, "false")]
+    [InlineData(1_000, 1, 64, "true")]
+    public void A_produce_allocates_nothing_per_record(int records, int acks, int most, string flushes)
     {
         SteppedClient client = _node.Connect();
-        client.CreateTopic("t", 1, ("segment.bytes", "1073741824"));
+        client.CreateTopic("t", 1, ("segment.bytes", "1073741824"), ("sluice.flush.before.ack", flushes));
         string[] values = [.. Enumerable.Repeat("0123456789", records)];
         byte[] frame = client.Frame(ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", 0, Batches.Of(values), (short)acks));
         int count = records == 1 ? Requests : Requests / 20;

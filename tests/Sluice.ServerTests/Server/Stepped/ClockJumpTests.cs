@@ -29,7 +29,7 @@ public sealed class ClockJumpTests
     {
         SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(("log.flush.scheduler.interval.ms", "1000")));
         SteppedClient client = node.Connect();
-        client.CreateTopic("t", 1, ("flush.ms", "5000"), ("message.timestamp.after.max.ms", $"{long.MaxValue}"));
+        client.CreateTopic("t", 1, ("flush.ms", "5000"), NoFlushing.OfTopic, ("message.timestamp.after.max.ms", $"{long.MaxValue}"));
         client.Produce("t", 0, Batches.Of("a"));
         node.RunFor(10_000);
 

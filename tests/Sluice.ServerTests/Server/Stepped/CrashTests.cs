@@ -35,7 +35,8 @@ public sealed class CrashTests
         private readonly Dictionary<string, bool> _topics = [];
         private int _written;
 
-        private SteppedNode Node => _world ??= new SteppedNode(seed, new SteppedOptions { CutsStreams = true, Faults = _point });
+        private SteppedNode Node =>
+            _world ??= new SteppedNode(seed, SteppedOptions.With(NoFlushing.OfNode) with { CutsStreams = true, Faults = _point });
 
         public void Play()
         {

@@ -20,7 +20,7 @@ public sealed class FlushAndDeletionTests : IDiskFaults
     // With some seeds, the flush begins while another lane is interrupted that the rest of the node needs. Then nothing can go on.
     public FlushAndDeletionTests() => _node = SteppedNode.Running(seed: 2, new SteppedOptions
     {
-        Properties = [("log.dirs", "/data/a,/data/b"), ("metadata.log.dir", "/meta")],
+        Properties = [("log.dirs", "/data/a,/data/b"), ("metadata.log.dir", "/meta"), NoFlushing.OfNode],
         Faults = this,
         InterleaveOneIn = 50,
     });

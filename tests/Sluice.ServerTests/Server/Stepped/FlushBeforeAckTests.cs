@@ -7,7 +7,7 @@ using Xunit;
 namespace Sluice.Tests.Server.Stepped;
 
 /// <summary>
-/// With <c>sluice.log.flush.before.ack</c>, all records that were acknowledged or read are still there after a power cut. Each life of the
+/// With default settings, all records that were acknowledged or read are still there after a power cut. Each life of the
 /// node ends at a random disk operation, which may also be one of the recovery.
 /// </summary>
 public sealed class FlushBeforeAckTests
@@ -39,7 +39,6 @@ public sealed class FlushBeforeAckTests
 
         private SteppedNode Node => _world ??= new SteppedNode(seed, new SteppedOptions
         {
-            Properties = [("sluice.log.flush.before.ack", "true")],
             CutsStreams = true,
             Faults = _point,
         });

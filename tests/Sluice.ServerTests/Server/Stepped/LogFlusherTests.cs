@@ -36,7 +36,7 @@ public sealed class LogFlusherTests
     {
         SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(("log.flush.scheduler.interval.ms", "100")));
         SteppedClient client = node.Connect();
-        client.CreateTopic("t", 1, ("flush.ms", "2000"));
+        client.CreateTopic("t", 1, ("flush.ms", "2000"), NoFlushing.OfTopic);
         client.Produce("t", 0, Batches.Of("a"));
         node.RunFor(3_000);
         Assert.Equal(1, FlushedEnd());
@@ -55,7 +55,7 @@ public sealed class LogFlusherTests
     {
         SteppedNode node = SteppedNode.Running();
         SteppedClient client = node.Connect();
-        client.CreateTopic("t", 1, ("flush.messages", "1"));
+        client.CreateTopic("t", 1, ("flush.messages", "1"), NoFlushing.OfTopic);
         node.Scheduler.Held = static lane => lane.StartsWith("flusher-", StringComparison.Ordinal);
         client.Produce("t", 0, Batches.Of("a"));
 

@@ -15,7 +15,7 @@ public sealed class ManyLogsStopTests : IDiskFaults
     private readonly SteppedNode _node;
     private bool _failsSharedFlush;
 
-    public ManyLogsStopTests() => _node = SteppedNode.Running(options: new SteppedOptions { Faults = this });
+    public ManyLogsStopTests() => _node = SteppedNode.Running(options: SteppedOptions.With(NoFlushing.OfNode) with { Faults = this });
 
     private IEnumerable<DiskOperation> OfTopic => _operations.Where(static one => one.Path.Contains("/t-", StringComparison.Ordinal));
 

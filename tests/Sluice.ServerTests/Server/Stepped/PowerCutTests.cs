@@ -7,7 +7,7 @@ using Xunit;
 namespace Sluice.Tests.Server.Stepped;
 
 /// <summary>
-/// Counts the acknowledged records that a power cut loses: none with flush-before-ack, and otherwise those that the system had not written
+/// Counts the acknowledged records that a power cut loses: none by default, and without flushing those that the system had not written
 /// to the disk. The numbers in <c>docs/reference/durability.md</c> are the output of this test (<c>-showLiveOutput</c>).
 /// </summary>
 public sealed class PowerCutTests(ITestOutputHelper output)
@@ -37,7 +37,7 @@ public sealed class PowerCutTests(ITestOutputHelper output)
             + $"lost when nothing was written back {string.Join(", ", strict)}; when all older than {WriteBackMs / 1000} s was "
             + $"{string.Join(", ", usual)}");
         if (flushBeforeAck) Assert.Equal(0, strict.Sum() + usual.Sum());
-        else Assert.True(strict.Sum() > usual.Sum() && usual.Sum() > 0, "the default mode has a window, and this shows it");
+        else Assert.True(strict.Sum() > usual.Sum() && usual.Sum() > 0, "without flushing there is a window, and this shows it");
     }
 
     /// <summary>A run of two minutes with one producer.</summary>
@@ -51,7 +51,7 @@ public sealed class PowerCutTests(ITestOutputHelper output)
         public Run(ulong seed, bool flushBeforeAck)
         {
             _seed = seed;
-            _options = SteppedOptions.With(("sluice.log.flush.before.ack", flushBeforeAck ? "true" : "false"));
+            _options = SteppedOptions.With(NoFlushing.Unless(flushBeforeAck));
             var random = new Prng(seed, "power-cut");
             SteppedNode node = SteppedNode.Running(seed, _options);
             SteppedClient client = node.Connect();

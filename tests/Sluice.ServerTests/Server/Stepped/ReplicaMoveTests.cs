@@ -20,7 +20,7 @@ public sealed partial class ReplicaMoveTests : IDiskFaults
 
     private static readonly SteppedOptions Options = new()
     {
-        Properties = [("log.dirs", "/a,/b,/c"), ("metadata.log.dir", "/meta"), ("sluice.log.flush.before.ack", "true")],
+        Properties = [("log.dirs", "/a,/b,/c"), ("metadata.log.dir", "/meta")],
         InterleaveOneIn = 50,
     };
 
@@ -296,7 +296,7 @@ public sealed partial class ReplicaMoveTests : IDiskFaults
     {
         if (!flushesBeforeAck)
         {
-            _node = SteppedNode.Running(options: Options with { Properties = [.. Options.Properties.Take(2)], Faults = this });
+            _node = SteppedNode.Running(options: Options with { Properties = [.. Options.Properties, NoFlushing.OfNode], Faults = this });
             _client = _node.Connect();
         }
 
@@ -403,7 +403,7 @@ public sealed partial class ReplicaMoveTests : IDiskFaults
     [Fact]
     public void The_copy_of_a_cancelled_move_is_not_taken_for_a_lost_replica()
     {
-        _node = SteppedNode.Running(options: Options with { Properties = [.. Options.Properties.Take(2)], Faults = this });
+        _node = SteppedNode.Running(options: Options with { Properties = [.. Options.Properties, NoFlushing.OfNode], Faults = this });
         _client = _node.Connect();
         _client.CreateTopic("new");
         for (int i = 0; i < 4; i++) _client.Produce("new", 0, Batches.Of(new string('x', 900_000)));

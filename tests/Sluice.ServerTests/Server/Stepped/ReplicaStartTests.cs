@@ -153,7 +153,7 @@ public sealed class ReplicaStartTests : IDiskFaults
     [Fact]
     public void A_new_replica_whose_folder_is_lost_is_offline_even_if_its_records_were_never_flushed()
     {
-        CreateTopicsWithRecords();
+        CreateTopicsWithRecords(NoFlushing.OfTopic);
         string topic = Topics(_node)[0];
         string path = _node.Node!.View.Topics.Find(topic)![0]!.Log!.Path;
         _node.RunFor(CheckpointsWrittenMs);
@@ -186,7 +186,7 @@ public sealed class ReplicaStartTests : IDiskFaults
     [Fact]
     public void A_power_cut_that_takes_all_unflushed_records_leaves_the_new_replicas_online()
     {
-        CreateTopicsWithRecords();
+        CreateTopicsWithRecords(NoFlushing.OfTopic);
         _node.RunFor(CheckpointsWrittenMs);
 
         _node.Crash(CrashPolicies.LoseUnsynced);
@@ -562,12 +562,12 @@ public sealed class ReplicaStartTests : IDiskFaults
         Assert.Equal(ErrorCode.None, (ErrorCode)client.Produce("t", 0, Batches.Idempotent(ids.ProducerId, 0, 0, value)).ErrorCode);
     }
 
-    private void CreateTopicsWithRecords()
+    private void CreateTopicsWithRecords(params (string, string)[] configs)
     {
         SteppedClient client = _node.Connect();
         for (int i = 0; i < 4; i++)
         {
-            client.CreateTopic($"t{i}");
+            client.CreateTopic($"t{i}", 1, configs);
             Assert.Equal(ErrorCode.None, (ErrorCode)client.Produce($"t{i}", 0, Batches.Of("first")).ErrorCode);
         }
     }

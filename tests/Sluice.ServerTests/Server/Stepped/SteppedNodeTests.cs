@@ -161,7 +161,7 @@ public sealed class SteppedNodeTests
     {
         SteppedNode node = SteppedNode.Running();
         SteppedClient client = node.Connect();
-        client.CreateTopic("t");
+        client.CreateTopic("t", 1, NoFlushing.OfTopic);
         client.Produce("t", 0, Batches.Of("a", "b"));
 
         node.Stop();

@@ -13,7 +13,7 @@ public sealed class UnflushedTopicIdTests
     public void A_topic_id_that_a_power_cut_takes_before_the_first_flush_is_restored_without_an_alarm()
     {
         SteppedNode node = SteppedNode.Running();
-        node.Connect().CreateTopic("t");
+        node.Connect().CreateTopic("t", 1, NoFlushing.OfTopic);
 
         // A second leader epoch with records makes the log write its inventory, although nothing is flushed yet.
         foreach (string value in (string[])["a", "b"])

@@ -89,9 +89,9 @@ internal static class MirrorTable
         {
             Advice = "Give the target's brokers racks, and choose the replication factor with --replicas.",
         },
-        new("write.caching flush.bytes", Skipped, "Kafka and Sluice acknowledge records before they flush them by default.")
+        new("write.caching flush.bytes", Skipped, "By default, Sluice flushes records before it acknowledges them, and Kafka doesn't.")
         {
-            Advice = "If records must be on disk when they are acknowledged, set flush.messages=1 on the target.", Subject = "durability",
+            Advice = "To change that, set sluice.flush.before.ack=false on Sluice, or flush.messages=1 on Kafka.", Subject = "durability",
         },
         new(ScheduleSettings.Target, Skipped, "The copy keeps the pending records, and delivers none of them.")
         {

@@ -32,6 +32,12 @@ internal sealed class BadInputBench(SteppedNode node, int play)
         client.CreateTopic("compacted", 1, ("cleanup.policy", "compact"));
         client.CreateTopic("dated", 1, ("message.timestamp.before.max.ms", "1000"));
         client.CreateTopic("big", 1, ("max.message.bytes", "8388608"), ("segment.bytes", "1048576"));
+
+        // The first records that share a flush make the buffers of the journal, which no input is to blame for.
+        client.CreateTopic("warm", partitions: 2);
+        ProduceRequest both = SteppedRequests.ProduceOf("warm", 0, Batches.Of("a"));
+        both.TopicData[0].PartitionData.Add(new() { Index = 1, Records = Batches.Of("a") });
+        for (int i = 0; i < 3; i++) client.Call<ProduceResponse>(ApiKey.Produce, SteppedRequests.ProduceVersion, both);
         client.Close();
     }
 

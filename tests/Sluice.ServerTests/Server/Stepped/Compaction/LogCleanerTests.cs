@@ -234,7 +234,7 @@ public sealed class LogCleanerTests
     [InlineData(40)]
     public void A_node_can_stop_while_it_compacts(int milliseconds)
     {
-        _client.CreateTopic("c", 3, ("cleanup.policy", "compact"));
+        _client.CreateTopic("c", 3, ("cleanup.policy", "compact"), NoFlushing.OfTopic);
         for (int i = 0; i < 20; i++) Write("c", "k");
         _node.RunFor(milliseconds);
         _node.Stop();

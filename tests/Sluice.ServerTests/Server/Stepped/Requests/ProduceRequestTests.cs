@@ -48,6 +48,8 @@ public sealed class ProduceRequestTests
     public void With_acks_0_there_is_no_response_but_the_records_are_written()
     {
         for (int i = 0; i < 5; i++) _client.Send(ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", 0, Batches.Of($"v{i}"), acks: 0));
+        _client.Pump();
+        _node.RunUntilIdle(); // Consumers see the records only after their flush.
 
         Assert.Equal(["v0", "v1", "v2", "v3", "v4"], _client.ReadAll("t").Select(r => r.Value));
     }
@@ -288,9 +290,9 @@ public sealed class ProduceRequestTests
     }
 
     [Fact]
-    public void With_flush_before_ack_every_acknowledgement_waits_for_the_disk()
+    public void By_default_every_acknowledgement_waits_for_the_disk()
     {
-        SteppedNode node = SteppedNode.Running(3, SteppedOptions.With(("sluice.log.flush.before.ack", "true")));
+        SteppedNode node = SteppedNode.Running(3);
         SteppedClient client = node.Connect();
         client.CreateTopic("t");
 

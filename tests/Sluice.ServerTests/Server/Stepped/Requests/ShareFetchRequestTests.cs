@@ -3,6 +3,7 @@ using Sluice.Coordination.ShareStates;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
+using Sluice.Storage.Disks.Memory;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped.Requests;
@@ -142,14 +143,17 @@ public sealed class ShareFetchRequestTests
         Assert.DoesNotContain(_node.Metrics().Keys, static name => name.StartsWith("kafka_consumergroup_", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Confirmed_acknowledgements_survive_a_kill()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Confirmed_acknowledgements_survive_a_kill_and_a_power_cut(bool isPowerCut)
     {
         Member member = Join();
         member.Fetch();
         Assert.Equal(ErrorCode.None, member.Acknowledge(0, 2, Accept, Release, Accept));
 
-        _node.Kill();
+        if (isPowerCut) _node.Crash(CrashPolicies.LoseUnsynced);
+        else _node.Kill();
         _node.Start();
         _node.Disk.DropCaches();
 
