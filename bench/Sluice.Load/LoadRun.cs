@@ -28,11 +28,12 @@ internal sealed class LoadRun(Options options) : IDisposable
         using var tsv = new TsvFile(options.Tsv);
         var comparison = new Comparison(options, new Random(options.Seed), tsv, _abandoned.Token);
         using var java = new JavaProducers();
+        using var consumers = new JavaProgram("Consumers.java", heapMiB: 512);
         using var openMessaging = new JavaProgram("OpenMessaging.java", heapMiB: 1024);
         using var backlogReader = new JavaProgram("OpenMessaging.java", heapMiB: 512);
         var place = new RunPlace(_directory, options.SettingsFor, options.Rate)
         {
-            Java = java, OpenMessaging = openMessaging, BacklogReader = backlogReader,
+            Java = java, Consumers = consumers, OpenMessaging = openMessaging, BacklogReader = backlogReader,
         };
         var table = new ResultTable(Console.Out, options.Servers[0].Name, options.Servers.Exists(s => s.Kind == ServerKind.Floor));
         WriteConditions();
@@ -84,7 +85,7 @@ internal sealed class LoadRun(Options options) : IDisposable
         var drive = new DriveInfo(_directory);
         Console.WriteLine($"{DateTime.UtcNow:yyyy-MM-dd HH:mm} UTC, {Environment.ProcessorCount} cores, Linux {Machine.Kernel},");
         Console.WriteLine($"congestion control {Machine.CongestionControl} for all, data on {drive.DriveFormat} ({_directory}),");
-        Console.WriteLine($"{options.Pairs} pairs, seed {options.Seed}");
+        Console.WriteLine($"{options.Pairs} pairs, seed {options.Seed}{(options.HasSlowFlushes ? ", 2 ms added to each flush" : "")}");
         Console.WriteLine();
         foreach (ServerSource server in options.Servers)
         {
@@ -101,7 +102,7 @@ internal sealed class LoadRun(Options options) : IDisposable
         server?.Dispose();
         Progress.Say($"{source.Name} starts");
         string[] settings = [.. cell.Settings(source.Kind), .. options.SettingsFor(source)];
-        return _servers[source] = Server.Start(source, _directory, settings, cell.Nodes);
+        return _servers[source] = Server.Start(source, _directory, settings, cell.Nodes, cell.HasSlowFlushes || options.HasSlowFlushes);
     }
 
     private void StopAll()

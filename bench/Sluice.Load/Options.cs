@@ -12,21 +12,26 @@ internal sealed class Options
         Sluice.Load [SERVER…] [CELL…] [options]
           SERVER  kafka | sluice | floor            Apache Kafka in KAFKA_HOME; Sluice and the floor, published from this repository
                   sluice-readytorun                 Sluice without native code
-                  NAME=DIR | NAME=HOST:PORT:PID     a program's directory, or a running server; kafka… and floor… say the kind, all else is
-                                                    Sluice. The first one is what ratios refer to. Default: kafka sluice floor
-          CELL    names, or beginnings of names (produce, fetch-), or headline for those of the chart; default: all
+                  kafka-flush                       the first Kafka, while it has flush.messages=1; only in cells that produce
+                  sluice-noflush                    the first Sluice's program, with sluice.log.flush.before.ack=false
+                  NAME=DIR | NAME=HOST:PORT:PID     a program's directory, or a running server; kafka… and floor… say the kind, all else
+                                                    is Sluice. Ratios refer to the first one. Default: kafka sluice floor
+          CELL    names, or beginnings of names (produce, fetch-), or one of the sets headline and durable; default: all
           --pairs N        runs of each server per cell (7)          --quick        three pairs, shorter warm-up
+          --pairs NAME:N   fewer runs for one server
           --warm S         seconds of warm-up per cell (3)           --tsv FILE     every run, tab-separated
           --warm NAME:S    the same for one server only              --chart FILE   an SVG chart of the summary
           --from FILE      measures nothing: the summary and the chart of an earlier --tsv. Cells of a second --from replace the first's
-          --repeats N      disturbed runs repeated per cell, at most (half of all); per server in paced-16k and cluster-paced-16k
+          --repeats N      disturbed runs repeated per cell, at most (half of all); per server in the cells that produce at a fixed rate
           --set KEY=VALUE  server setting; --set NAME:KEY=VALUE for one server only
+          --slow-flushes   adds 2 ms to each flush of the servers that the cells share
           --rate N         records per second of the latency cell (1000)
           --dir DIR        where data goes (the system's temporary directory)       --seed N
         """;
 
     private readonly List<(string? Name, string Setting)> _settings = [];
     private readonly Dictionary<string, double> _ownWarmSeconds = [];
+    private readonly Dictionary<string, int> _ownPairs = [];
     private double _warmSeconds = 3;
 
     public List<ServerSource> Servers { get; } = [];
@@ -39,6 +44,8 @@ internal sealed class Options
     public int? Repeats { get; private set; }
 
     public int Rate { get; private set; } = 1000;
+
+    public bool HasSlowFlushes { get; private set; }
 
     public string? Tsv { get; private set; }
 
@@ -59,7 +66,7 @@ internal sealed class Options
         while (words.TryDequeue(out string? word))
         {
             if (word.StartsWith("--", StringComparison.Ordinal)) options.Set(word, words);
-            else if (word is "kafka" or "sluice" or Programs.ReadyToRun or "floor" || HasPlace(word)) servers.Add(word);
+            else if (word is "kafka" or "sluice" or Programs.ReadyToRun or "floor" || IsVariant(word) || HasPlace(word)) servers.Add(word);
             else options.AddCells(word);
         }
         if (options.EarlierRuns.Count > 0) return options;
@@ -69,7 +76,7 @@ internal sealed class Options
         options.RequireKnown([.. servers.Select(server => server.Split('=')[0])]);
         RequireFolder("--chart", options.Chart);
         RequireFolder("--tsv", options.Tsv);
-        options.Servers.AddRange(servers.Select(server => HasPlace(server) ? ServerSource.Parse(server) : Programs.Default(server)));
+        options.AddServers(servers);
         if (options.Cells.Count == 0) options.Cells.AddRange(Matrix.All);
         if (options.Servers.Select(server => server.Name).Distinct().Count() < options.Servers.Count)
             throw new ArgumentException("two servers of one name");
@@ -78,11 +85,18 @@ internal sealed class Options
 
     /// <summary>Returns the settings for all servers and for this one.</summary>
     public string[] SettingsFor(ServerSource server) =>
-        [.. _settings.Where(set => set.Name is null || set.Name == server.Name).Select(set => set.Setting)];
+    [
+        .. _settings.Where(set => set.Name is null || set.Name == server.Name).Select(set => set.Setting),
+        .. server.Name == ServerSource.UnflushedSluice ? [$"{ServerSource.FlushSetting}=false"] : Array.Empty<string>(),
+    ];
 
     public double WarmSecondsFor(ServerSource server) => _ownWarmSeconds.GetValueOrDefault(server.Name, _warmSeconds);
 
+    public int PairsFor(ServerSource server) => _ownPairs.GetValueOrDefault(server.Name, Pairs);
+
     private static bool HasPlace(string server) => server.Contains('=', StringComparison.Ordinal);
+
+    private static bool IsVariant(string server) => server is ServerSource.FlushingKafka or ServerSource.UnflushedSluice;
 
     private static void RequireFolder(string option, string? file)
     {
@@ -90,9 +104,27 @@ internal sealed class Options
             throw new ArgumentException($"{option} {file}: name a file in a folder that exists");
     }
 
+    private void AddServers(List<string> names)
+    {
+        foreach (string name in names.Where(name => !IsVariant(name)))
+            Servers.Add(HasPlace(name) ? ServerSource.Parse(name) : Programs.Default(name));
+        if (Servers.Exists(server => server.IsFlushingKafka))
+            throw new ArgumentException($"{ServerSource.FlushingKafka} uses the nodes of the first Kafka, so write it without a place");
+        foreach (string name in names.Where(IsVariant))
+        {
+            ServerSource? original = Servers.Find(server => server.Kind == ServerSource.KindOf(name));
+            if (original is not { IsRunning: false })
+                throw new ArgumentException($"{name} is a variant of a server that the tool starts, so name that server too");
+            Servers.Add(original with { Name = name });
+        }
+    }
+
     private void RequireKnown(string[] servers)
     {
+        if (_settings.Exists(set => set.Name == ServerSource.FlushingKafka))
+            throw new ArgumentException($"--set: {ServerSource.FlushingKafka} has the settings of the first Kafka");
         if (_ownWarmSeconds.Keys.Except(servers).FirstOrDefault() is { } warmed) throw new ArgumentException($"--warm: no server {warmed}");
+        if (_ownPairs.Keys.Except(servers).FirstOrDefault() is { } paired) throw new ArgumentException($"--pairs: no server {paired}");
         if (_settings.Select(set => set.Name).OfType<string>().Except(servers).FirstOrDefault() is { } changed)
             throw new ArgumentException($"--set: no server {changed}");
     }
@@ -107,7 +139,8 @@ internal sealed class Options
                 Pairs = 3;
                 _warmSeconds = 2;
                 break;
-            case "--pairs": Pairs = Number(); break;
+            case "--slow-flushes": HasSlowFlushes = true; break;
+            case "--pairs": SetPairs(Next()); break;
             case "--repeats": Repeats = Number(); break;
             case "--warm": SetWarmSeconds(Next()); break;
             case "--rate": Rate = Number(); break;
@@ -119,6 +152,14 @@ internal sealed class Options
             case "--set": AddSetting(Next()); break;
             default: throw new ArgumentException($"unknown option {name}");
         }
+    }
+
+    private void SetPairs(string text)
+    {
+        int colon = text.LastIndexOf(':');
+        if (!int.TryParse(text[(colon + 1)..], out int pairs)) throw new ArgumentException($"--pairs {text}: NUMBER or NAME:NUMBER");
+        if (colon < 0) Pairs = pairs;
+        else _ownPairs[text[..colon]] = pairs;
     }
 
     private void SetWarmSeconds(string text)
@@ -140,7 +181,12 @@ internal sealed class Options
 
     private void AddCells(string name)
     {
-        Cell[] exact = [.. Matrix.All.Where(cell => cell.Name == name || (name == "headline" && cell.Title is not null))];
+        Cell[] exact = name switch
+        {
+            "headline" => [.. Matrix.All.Where(cell => cell.Title is not null)],
+            "durable" => [.. Matrix.Durable.Select(durable => Matrix.All.Single(cell => cell.Name == durable))],
+            _ => [.. Matrix.All.Where(cell => cell.Name == name)],
+        };
         Cell[] found = exact.Length > 0 ? exact : [.. Matrix.All.Where(cell => cell.Name.StartsWith(name, StringComparison.Ordinal))];
         if (found.Length == 0)
             throw new ArgumentException($"no server or cell {name}. The cells: {string.Join(' ', Matrix.All.Select(cell => cell.Name))}");

@@ -39,14 +39,20 @@ internal abstract record Cell(string Name)
     /// <summary>True if this kind of server can do the work. The floor can do only a few kinds.</summary>
     public virtual bool Includes(ServerKind kind) => kind != ServerKind.Floor;
 
+    /// <summary>True if the work is to produce to the shared servers, so that it is also measured while Kafka flushes.</summary>
+    public virtual bool IncludesFlushingKafka => false;
+
+    /// <summary>True if the servers have <see cref="SlowFlushes"/>. The cell then needs a <see cref="Mode"/> of its own.</summary>
+    public bool HasSlowFlushes { get; init; }
+
     /// <summary>The highest number of runs, for work that takes long and varies little.</summary>
     public int MostPairs { get; init; } = int.MaxValue;
 
     /// <summary>The number of nodes of each server. Their CPU times are added.</summary>
     public int Nodes { get; init; } = 1;
 
-    /// <summary>Settings for which the cell needs its own servers. If there are none, it uses the shared ones.</summary>
-    public virtual string[] Settings(ServerKind kind) => [];
+    /// <summary>The settings of the servers. They must be the same for all cells of a <see cref="Mode"/>.</summary>
+    public virtual string[] Settings(ServerKind kind) => Nodes > 1 ? [$"offsets.topic.replication.factor={Nodes}"] : [];
 
     /// <summary>Cells with the same mode share servers.</summary>
     public virtual string Mode => Nodes > 1 ? "cluster" : "";

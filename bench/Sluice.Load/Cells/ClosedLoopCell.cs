@@ -13,7 +13,6 @@ namespace Sluice.Load.Cells;
 internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int Connections, int Depth, int Requests) : Cell(Name)
 {
     private const int SmallBytes = 4096;
-    private const string FlushMode = "flush";
 
     /// <summary>The number of partitions that the connections use.</summary>
     public int Partitions { get; init; } = 8;
@@ -30,8 +29,10 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     /// <summary>True if the page cache of the log is emptied before each run.</summary>
     public bool IsCold { get; init; }
 
-    /// <summary>True if records are flushed before they are acknowledged.</summary>
-    public bool IsFlushed { get; init; }
+    /// <summary>A run at full speed ends after this time, even if requests are left. A Kafka that flushes is very slow.</summary>
+    public double? MostSeconds { get; init; } = IsFetch ? null : 2;
+
+    public DiskFigure DiskFigure { get; init; }
 
     /// <summary>True if the requests go to the <see cref="SecureListener"/>.</summary>
     public bool HasTls { get; init; }
@@ -43,13 +44,15 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     public int? TokenGroups { get; init; }
 
     public override bool Includes(ServerKind kind) =>
-        HasSchema || TokenGroups is not null ? kind == ServerKind.Sluice : kind != ServerKind.Floor || !IsFlushed;
+        HasSchema || TokenGroups is not null ? kind == ServerKind.Sluice : kind != ServerKind.Floor || !HasSlowFlushes;
+
+    public override bool IncludesFlushingKafka => !IsFetch;
 
     public override bool IsPaced => Rate > 0;
 
     public override string Mode => this switch
     {
-        { IsFlushed: true } => FlushMode,
+        { HasSlowFlushes: true } => "slow",
         { TokenGroups: not null } => "token",
         { HasTls: true } => "tls",
         _ => base.Mode,
@@ -60,12 +63,11 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
 
     public override string Unit => IsPerRequest ? base.Unit : "CPU-s/GiB";
 
-    public override string[] Settings(ServerKind kind) => (IsFlushed, kind) switch
+    public override string[] Settings(ServerKind kind) => this switch
     {
-        (true, ServerKind.Sluice) => ["sluice.log.flush.before.ack=true"],
-        (true, ServerKind.Kafka) => ["log.flush.interval.messages=1"],
-        _ when TokenGroups is not null => TokenLogins.Settings,
-        _ => HasTls ? SecureListener.Settings(hasLogins: false) : [],
+        { TokenGroups: not null } => TokenLogins.Settings,
+        { HasTls: true } => SecureListener.Settings(hasLogins: false),
+        _ => base.Settings(kind),
     };
 
     public override IWorkload Open(Server server, RunPlace place) => new ClosedLoopWorkload(this, server, place);

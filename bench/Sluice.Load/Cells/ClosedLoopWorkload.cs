@@ -25,6 +25,7 @@ internal sealed class ClosedLoopWorkload : IWorkload
     private readonly byte[] _batch;
     private readonly int _fetchFrames;
     private Topic? _topic;
+    private double _diskFigure = double.NaN;
 
     public ClosedLoopWorkload(ClosedLoopCell cell, Server server, RunPlace place)
     {
@@ -65,19 +66,23 @@ internal sealed class ClosedLoopWorkload : IWorkload
         if (_cell.IsCold) LogCache.Drop(_server, _topic!.Name);
         if (_cell.IsFetch) return;
         RenewTopic();
+        if (_server.Source.Kind == ServerKind.Sluice) ProbeDisk();
         MemoryBacking.Back(_place.Directory, (long)_cell.Requests * _cell.Bytes * _cell.Nodes);
     }
 
     public Sample Run()
     {
         if (_cell.IsPaced) return PacedSlices.Run(_cell, _server, _loop, _place.Directory);
-        double seconds = _cell.IsCold ? _loop.RunEvenly(_cell.Requests) : _loop.Run(_cell.Requests);
+        long flushes = CountFlushes();
+        double seconds = _cell.IsCold ? _loop.RunEvenly(_cell.Requests) : _loop.Run(_cell.Requests, _cell.MostSeconds);
+        flushes = CountFlushes() - flushes;
         return new Sample
         {
             Seconds = seconds,
-            Count = _cell.Requests,
-            Bytes = _cell.IsFetch ? _loop.ResponseBytes : (double)_cell.Requests * _batch.Length,
+            Count = _loop.Answered,
+            Bytes = _cell.IsFetch ? _loop.ResponseBytes : (double)_loop.Answered * _batch.Length,
             Latencies = _loop.Latencies,
+            Also = _cell.DiskFigure == DiskFigure.RequestsPerFlush ? (double)_loop.Answered / flushes : _diskFigure,
         };
     }
 
@@ -92,6 +97,16 @@ internal sealed class ClosedLoopWorkload : IWorkload
     {
         _loop.Dispose();
         _topic?.Dispose();
+    }
+
+    private long CountFlushes() => _server.Nodes.Sum(node => node.SlowFlushes?.Count ?? 0);
+
+    private void ProbeDisk()
+    {
+        if (_cell.DiskFigure == DiskFigure.WriteRate) _diskFigure = DiskProbe.MeasureMiBPerSecond(_place.Directory);
+        // The probe's own flushes are never slowed down.
+        if (_cell.DiskFigure == DiskFigure.FlushTime && _server.Nodes[0].SlowFlushes is null)
+            _diskFigure = DiskProbe.MeasureFlushMs(_place.Directory);
     }
 
     // The fixed rate takes other paths than full load does, and leaves more of the cores to Java's compilers.
@@ -143,7 +158,7 @@ internal sealed class ClosedLoopWorkload : IWorkload
     private FrameRing ProduceRing(int partition)
     {
         ResponseCheck check = _server.Endpoint.IsFloor ? ResponseCheck.None : ResponseCheck.ForProduce(_topic!.Name);
-        return FrameRing.Repeat(Requests.Produce(_topic!.Name, partition, _batch, _server.Acks), _cell.Depth, check);
+        return FrameRing.Repeat(Requests.Produce(_topic!.Name, partition, _batch, Requests.AllAcks), _cell.Depth, check);
     }
 
     // Each fetch begins where the previous one ended.

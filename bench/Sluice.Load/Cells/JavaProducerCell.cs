@@ -17,5 +17,7 @@ internal sealed record JavaProducerCell(string Name, int Batches, int RecordByte
     /// <summary>The batches for one topic of the warm-up, which should not reach the disk.</summary>
     public int WarmBatches { get; init; } = Batches;
 
+    public override bool IncludesFlushingKafka => true;
+
     public override IWorkload Open(Server server, RunPlace place) => new JavaProducerWorkload(this, server, place);
 }

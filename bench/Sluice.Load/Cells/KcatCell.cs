@@ -14,5 +14,7 @@ internal sealed record KcatCell(string Name, CompressionType Codec, int BatchKiB
 
     public static string NameOf(CompressionType codec) => codec.ToString().ToLowerInvariant();
 
+    public override bool IncludesFlushingKafka => true;
+
     public override IWorkload Open(Server server, RunPlace place) => new KcatWorkload(this, server, place);
 }

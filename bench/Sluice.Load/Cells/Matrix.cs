@@ -3,14 +3,31 @@ namespace Sluice.Load.Cells;
 /// <summary>All cells, in their order.</summary>
 internal static class Matrix
 {
+    /// <summary>The cells that show what flushing costs. The first one for each kind of server warms Kafka for the others.</summary>
+    public static readonly string[] Durable =
+    [
+        "produce-1k-8", "produce-16k-8", "produce-1m", "produce-1k-1", "cluster-produce-1k", "cluster-awaited-1k", "cluster-paced-50k",
+        "omb-plain", "omb-tls",
+    ];
+
     public static readonly Cell[] All =
     [
-        new ClosedLoopCell("produce-1k-1", false, 1024, 1, 1, 20_000),
         new ClosedLoopCell("produce-1k-8", false, 1024, 8, 5, 100_000) { Title = "1 KiB requests, 8 connections", WarmTimes = 4 },
         new ClosedLoopCell("produce-1k-64", false, 1024, 64, 5, 100_000) { Title = "1 KiB requests, 64 connections" },
+        new ClosedLoopCell("produce-1k-1", false, 1024, 1, 1, 10_000)
+        {
+            Title = "one awaited record at a time", DiskFigure = DiskFigure.FlushTime, AlsoUnit = "ms for an fdatasync",
+        },
         new ClosedLoopCell("produce-16k-1", false, 16 << 10, 1, 1, 16 << 10),
-        new ClosedLoopCell("produce-16k-8", false, 16 << 10, 8, 5, 48 << 10),
-        new ClosedLoopCell("produce-1m", false, 1_000_000, 4, 2, 800),
+        new ClosedLoopCell("produce-16k-8", false, 16 << 10, 8, 5, 48 << 10)
+        {
+            Title = "16 KiB requests, 8 connections", KeepsDiskBusy = true,
+        },
+        new ClosedLoopCell("produce-1m", false, 1_000_000, 4, 2, 800)
+        {
+            Title = "1 MB requests", WarmTimes = 0.5, KeepsDiskBusy = true, DiskFigure = DiskFigure.WriteRate,
+            AlsoUnit = "MiB/s that the disk can write",
+        },
         new ClosedLoopCell("produce-100b", false, 150 * 100, 8, 5, 32 << 10) { Title = "150 records of 100 bytes", RecordBytes = 100 },
         new ClosedLoopCell("schema-100b", false, 150 * 100, 8, 5, 32 << 10) { RecordBytes = 100, HasSchema = true },
         new ClosedLoopCell("paced-16k", false, 16 << 10, 8, 5, 18_000)
@@ -22,12 +39,13 @@ internal static class Matrix
         .. RecompressionCell.All,
         new ClosedLoopCell("sustained-1m", false, 1_000_000, 4, 2, 4_300)
         {
-            Title = "1 MB batches, 4 GiB on end", WarmRequests = 400, WarmTimes = 0.5, KeepsDiskBusy = true,
+            Title = "1 MB batches, 4 GiB on end", WarmRequests = 400, WarmTimes = 0.5, KeepsDiskBusy = true, MostSeconds = null,
         },
         new ClosedLoopCell("fetch-64k", true, 64 << 10, 8, 1, 32 << 10),
         new ClosedLoopCell("fetch-1m", true, 1 << 20, 4, 1, 6 << 10) { Title = "reading in bulk, from the page cache" },
         new ClosedLoopCell("fetch-10m", true, 10 << 20, 4, 1, 600),
         new ClosedLoopCell("fetch-cold", true, 1 << 20, 4, 1, 256) { Title = "reading in bulk, from the disk", IsCold = true },
+        .. JavaConsumerCell.All,
         new BacklogCell("backlog-550k", 550_000) { MostPairs = 1 },
         new BacklogCell("backlog-220k", 220_000) { MostPairs = 1 },
         new ThreadsCell("threads-32", Cores: 32) { AlsoUnit = "threads share the work", MostPairs = 3 },
@@ -59,9 +77,14 @@ internal static class Matrix
             Title = "waiting consumer, 3,000 idle partitions", Beside = new(30, 100), ComparedWith = "session-300", WarmTimes = 0.5,
         },
         .. ChangeCell.All,
-        new ClosedLoopCell("produce-flush-1", false, 1024, 1, 1, 4_000) { IsFlushed = true },
-        new ClosedLoopCell("produce-flush-16", false, 1024, 16, 1, 16_000) { IsFlushed = true },
-        new ClosedLoopCell("produce-flush-64", false, 1024, 64, 1, 32_000) { IsFlushed = true },
+        new ClosedLoopCell("slow-produce-1k-8", false, 1024, 8, 5, 20_000)
+        {
+            HasSlowFlushes = true, DiskFigure = DiskFigure.RequestsPerFlush, AlsoUnit = "requests for each flush",
+        },
+        new LeaderChangeCell("slow-leader-change", Partitions: 500)
+        {
+            HasSlowFlushes = true, Nodes = 3, AlsoUnit = "s until all new leaders have accepted a batch", KeepsDiskBusy = true,
+        },
         .. SharedFlushCell.All,
         new RescanCell("rescan") { MostPairs = 3, KeepsDiskBusy = true },
         new FairnessCell("fairness-produce-1k", FloodKind.ProduceSmall, 64),
@@ -106,7 +129,18 @@ internal static class Matrix
     private static Cell[] ListClusterCells() =>
     [
         // Three JVMs that share the cores compile for longer than the usual warm-up, so it has a least number of requests.
-        new ClosedLoopCell("cluster-produce-1k", false, 1024, 9, 5, 10_000) { Nodes = 3, Partitions = 9, WarmRequests = 80_000 },
+        new ClosedLoopCell("cluster-produce-1k", false, 1024, 8, 5, 40_000)
+        {
+            Title = "3 nodes: 1 KiB requests, 8 connections", Nodes = 3, WarmRequests = 40_000, WarmTimes = 6,
+        },
+        new ClosedLoopCell("cluster-awaited-1k", false, 1024, 1, 1, 4_000)
+        {
+            Title = "3 nodes: one awaited record at a time", Nodes = 3, Partitions = 1, WarmTimes = 2,
+        },
+        new ClosedLoopCell("cluster-paced-50k", false, 50 << 10, 1, 1, 500)
+        {
+            Title = "3 nodes: one partition, 50 KiB at 200/s", Nodes = 3, Partitions = 1, Rate = 200, AlsoUnit = "paused slices",
+        },
         new ClosedLoopCell("cluster-produce-16k", false, 16 << 10, 9, 5, 6 << 10) { Nodes = 3, Partitions = 9, WarmRequests = 12 << 10 },
         new ClosedLoopCell("cluster-paced-16k", false, 16 << 10, 9, 5, 3_600)
         {
@@ -128,21 +162,17 @@ internal static class Matrix
         {
             Nodes = 3, Partitions = 12, Counted = "records", AlsoUnit = "ms p99 of the acknowledgement",
         },
+        .. OpenMessagingCell.All,
         // The cells share their clusters. Failovers come last, because a node that was started again compiles its code again.
         new IdlePartitionsCell("cluster-idle", 2_000, 10) { Nodes = 3, AlsoUnit = "% on the busiest node", MostPairs = 3 },
         new ZonesCell("bill-zones") { Nodes = 3, AlsoUnit = "by Sluice's own count", MostPairs = 1 },
         new StoreRequestsCell("bill-requests") { AlsoUnit = "GETs", MostPairs = 1, KeepsDiskBusy = true },
         new FailoverCell("cluster-failover-broker", IsController: false, 30) { Nodes = 3, MostPairs = 2 },
         new FailoverCell("cluster-failover-controller", IsController: true, 30) { Nodes = 3, MostPairs = 2 },
-        .. OpenMessagingCell.All,
         new ProductionCell("production", Partitions: 1_000, BatchesPerSecond: 50, Seconds: 7)
         {
             Title = "3 nodes: TLS, ACLs, lz4, 3 groups", Nodes = 3, Counted = "records", AlsoUnit = "ms p99 of the acknowledgement",
             WarmTimes = 9,
-        },
-        new ProductionCell("flush-production", Partitions: 1_000, BatchesPerSecond: 50, Seconds: 7)
-        {
-            IsFlushed = true, Nodes = 3, Counted = "records", AlsoUnit = "ms p99 of the acknowledgement", WarmTimes = 9,
         },
         new ManyPartitionsCell("node-5k", Topics: 5, PartitionsPerTopic: 1_000)
         {

@@ -52,13 +52,15 @@ internal sealed record OpenMessagingCell : Cell
     // Batches grow with the rate, so servers at their peaks do different work, and their CPU times can't be compared.
     public override string Unit => FindsPeak ? "µs/record" : base.Unit;
 
-    public override string Mode => HasTls ? "omb-tls" : "omb";
+    public override string Mode => HasTls ? "omb-tls" : base.Mode;
 
     public override string[] Settings(ServerKind kind) =>
     [
-        $"offsets.topic.replication.factor={Nodes}",
+        .. base.Settings(kind),
         .. HasTls ? [.. SecureListener.Settings(hasLogins: true), .. SecureListener.BetweenNodes] : Array.Empty<string>(),
     ];
+
+    public override bool IncludesFlushingKafka => true;
 
     public override IWorkload Open(Server server, RunPlace place) => new OpenMessagingWorkload(this, server, place);
 

@@ -97,7 +97,7 @@ internal sealed class OpenMessagingWorkload(OpenMessagingCell cell, Server serve
         _topic = new Topic(server, place, OpenMessagingCell.Partitions);
         IEnumerable<Endpoint> nodes = server.Nodes.Select(node => cell.HasTls ? node.SecureEndpoint : node.Endpoint);
         List<string> settings = [$"bootstrap.servers={string.Join(',', nodes.Select(node => $"{node.Host}:{node.Port}"))}"];
-        if (cell.HasTls) settings.AddRange(SecureListener.JavaClientSettings);
+        if (cell.HasTls) settings.AddRange(SecureListener.JavaClientSettings(hasLogins: true));
         string file = Path.Combine(place.Directory, $"{_topic.Name}.properties");
         File.WriteAllLines(file, settings);
         _clients = new OpenMessagingClients(_java, _topic.Name);

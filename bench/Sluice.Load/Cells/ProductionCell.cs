@@ -8,8 +8,7 @@ namespace Sluice.Load.Cells;
 /// </summary>
 internal sealed record ProductionCell(string Name, int Partitions, int BatchesPerSecond, int Seconds) : Cell(Name)
 {
-    /// <summary>True if Sluice flushes before it acknowledges. Apache Kafka never does here.</summary>
-    public bool IsFlushed { get; init; }
+    public override bool IncludesFlushingKafka => true;
 
     public override string Mode => Name;
 
@@ -19,7 +18,6 @@ internal sealed record ProductionCell(string Name, int Partitions, int BatchesPe
         .. SecureListener.Settings(hasLogins: true), .. SecureListener.BetweenNodes,
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         $"super.users=User:ANONYMOUS;User:{SecureListener.NodeUser}", $"offsets.topic.replication.factor={Nodes}",
-        .. IsFlushed && kind == ServerKind.Sluice ? [SharedFlushCell.Setting] : Array.Empty<string>(),
     ];
 
     public override IWorkload Open(Server server, RunPlace place) => new ProductionWorkload(this, server, place);

@@ -20,6 +20,8 @@ internal sealed record RecompressionCell(string Name, CompressionType Codec) : C
 
     public override string[] Settings(ServerKind kind) => ["compression.type=zstd"];
 
+    public override bool IncludesFlushingKafka => true;
+
     public override IWorkload Open(Server server, RunPlace place) => new RecompressionWorkload(this, server, place);
 
     public override double Cost(double serverSeconds, Sample sample) => serverSeconds / (sample.Bytes / (1 << 30));

@@ -11,6 +11,8 @@ internal sealed record RunPlace(string Directory, Func<Servers.ServerSource, str
 
     public required JavaProducers Java { get; init; }
 
+    public required JavaProgram Consumers { get; init; }
+
     public required JavaProgram OpenMessaging { get; init; }
 
     /// <summary>Drains backlogs in a JVM of its own, so that collecting its garbage doesn't pause the measured producers.</summary>

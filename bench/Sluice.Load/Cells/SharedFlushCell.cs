@@ -14,8 +14,6 @@ namespace Sluice.Load.Cells;
 /// </summary>
 internal sealed record SharedFlushCell(string Name, int Partitions) : Cell(Name)
 {
-    public const string Setting = "sluice.log.flush.before.ack=true";
-
     public static IEnumerable<Cell> All => ((int[])[1, 100, 1_000]).Select(static partitions =>
         new SharedFlushCell($"flush-{partitions}p", partitions) { AlsoUnit = "flushes of the disk for a request", KeepsDiskBusy = true });
 
@@ -39,8 +37,8 @@ internal sealed record SharedFlushCell(string Name, int Partitions) : Cell(Name)
         public void Warm(double seconds)
         {
             if (source.IsRunning) throw new NotSupportedException("a server that runs already cannot be started");
-            _plain = Server.Start(source, place.Directory, place.Settings(source));
-            _flushing = Server.Start(source, place.Directory, [.. place.Settings(source), Setting]);
+            _plain = Server.Start(source, place.Directory, [.. place.Settings(source), $"{ServerSource.FlushSetting}=false"]);
+            _flushing = Server.Start(source, place.Directory, [.. place.Settings(source), $"{ServerSource.FlushSetting}=true"]);
             foreach (Server server in (Server[])[_plain, _flushing])
             {
                 // The first records are a month old, so the next ones begin a second segment, as most logs have.

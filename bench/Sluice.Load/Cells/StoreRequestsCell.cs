@@ -64,7 +64,7 @@ internal sealed record StoreRequestsCell(string Name) : Cell(Name)
             request.Topics[0].Configs.Add(new() { Name = "local.retention.bytes", Value = "1" });
             leader.Ask<CreateTopicsResponse>(ApiKey.CreateTopics, 5, request, static response => response.Topics[0].ErrorCode);
             byte[] batch = Requests.Batch(BatchBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), recordBytes: 10_000);
-            for (int i = 0; i <= BatchesPerSegment; i++) leader.Produce(topic, 0, batch, server.Acks);
+            for (int i = 0; i <= BatchesPerSegment; i++) leader.Produce(topic, 0, batch, Requests.AllAcks);
         }
     }
 }

@@ -10,5 +10,7 @@ internal sealed record TailCell(string Name, int RecordsPerPartition, int Depth)
 {
     public int Partitions { get; init; } = 4;
 
+    public override bool IncludesFlushingKafka => true;
+
     public override IWorkload Open(Server server, RunPlace place) => new TailWorkload(this, server, place);
 }

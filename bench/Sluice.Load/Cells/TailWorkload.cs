@@ -27,7 +27,7 @@ internal sealed class TailWorkload : IWorkload
         FrameRing[] rings =
         [
             .. Enumerable.Range(0, cell.Partitions)
-                .Select(i => FrameRing.Repeat(Requests.Produce(_topic.Name, i, batch, server.Acks), Math.Max(1, cell.Depth), check)),
+                .Select(i => FrameRing.Repeat(Requests.Produce(_topic.Name, i, batch, Requests.AllAcks), Math.Max(1, cell.Depth), check)),
         ];
         _loop = new TailLoop(server.LeaderOf, _topic.Name, rings, offset: 1);
     }

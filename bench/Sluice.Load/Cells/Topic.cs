@@ -23,7 +23,7 @@ internal sealed class Topic : IDisposable
     {
         if (_server.Endpoint.IsFloor) return;
         using var leader = new AdminConnection(_server.LeaderOf(partition));
-        for (int i = 0; i < count; i++) leader.Produce(Name, partition, batch, _server.Acks);
+        for (int i = 0; i < count; i++) leader.Produce(Name, partition, batch, Requests.AllAcks);
     }
 
     /// <summary>Deletes the topic and waits until its files are deleted, so that the system doesn't write them to the disk.</summary>

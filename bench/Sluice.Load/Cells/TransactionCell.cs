@@ -15,5 +15,7 @@ internal sealed record TransactionCell(string Name, int Producers, int WarmFacto
         $"transaction.state.log.replication.factor={Nodes}", $"transaction.state.log.min.isr={(Nodes + 1) / 2}",
     ];
 
+    public override bool IncludesFlushingKafka => true;
+
     public override IWorkload Open(Server server, RunPlace place) => new TransactionWorkload(this, server, place);
 }

@@ -66,7 +66,7 @@ internal sealed class ZonesWorkload(ZonesCell cell, Server server, RunPlace plac
         for (int i = 0; i < batches; i++)
         {
             while (watch.Elapsed.TotalSeconds * BatchesPerSecond < i) Thread.Sleep(1);
-            _leaders[i % _leaders.Length].Produce(_topic.Name, i % Partitions, batch, server.Acks);
+            _leaders[i % _leaders.Length].Produce(_topic.Name, i % Partitions, batch, Requests.AllAcks);
         }
         _written += batches * Requests.RecordCount(BatchBytes, RecordBytes);
         long expected = _written * _groups.Count;

@@ -19,6 +19,7 @@ internal sealed class LoadLoop : IDisposable
     private readonly int _depth;
     private FrameRing[] _rings = [];
     private int _left;
+    private long _deadline = long.MaxValue;
 
     /// <summary>Opens the connections, each to the address for its number.</summary>
     public LoadLoop(Func<int, Endpoint> endpointOf, int connections, int depth)
@@ -39,6 +40,9 @@ internal sealed class LoadLoop : IDisposable
 
     public long ResponseBytes { get; private set; }
 
+    /// <summary>The number of responses in the last run.</summary>
+    public int Answered { get; private set; }
+
     /// <summary>Sets the requests of each connection, by its number.</summary>
     public void Use(Func<int, FrameRing> rings)
     {
@@ -46,11 +50,11 @@ internal sealed class LoadLoop : IDisposable
         for (int i = 0; i < _connections.Count; i++) _connections[i].Use(_rings[i]);
     }
 
-    /// Sends <paramref name="requests"/> requests over any connections, and waits for all responses. Returns the seconds.
-    public double Run(int requests) => Run(requests, requests);
+    /// <summary>Sends so many requests, or fewer if the time is over, and waits for the responses. Returns the seconds.</summary>
+    public double Run(int requests, double? mostSeconds = null) => Send(requests, requests, mostSeconds);
 
     /// <summary>Sends the same number of requests over each connection. Returns the seconds.</summary>
-    public double RunEvenly(int requests) => Run(requests, requests / _connections.Count);
+    public double RunEvenly(int requests) => Send(requests, requests / _connections.Count, mostSeconds: null);
 
     /// <summary>Sends <paramref name="rate"/> requests per second, over one connection after the other. Returns the seconds.</summary>
     public double RunPaced(int requests, int rate)
@@ -71,10 +75,11 @@ internal sealed class LoadLoop : IDisposable
         _poller.Dispose();
     }
 
-    private double Run(int requests, int share)
+    private double Send(int requests, int share, double? mostSeconds)
     {
         Clear();
         long start = Stopwatch.GetTimestamp();
+        if (mostSeconds is { } seconds) _deadline = start + (long)(seconds * Stopwatch.Frequency);
         _left = Math.Min(requests, share * _connections.Count);
         int wanted = _left;
         foreach (LoadConnection connection in _connections)
@@ -90,13 +95,14 @@ internal sealed class LoadLoop : IDisposable
     {
         Latencies.Clear();
         ResponseBytes = 0;
+        Answered = 0;
+        _deadline = long.MaxValue;
     }
 
     private void AwaitResponses(int wanted)
     {
-        int answered = 0;
         var ready = new ReadyEvent[256];
-        while (answered < wanted)
+        while (Answered < wanted)
         {
             int count = _poller.Poll(ready, StallSeconds * 1_000_000_000);
             if (count == 0) throw new TimeoutException("no response for a minute");
@@ -104,10 +110,13 @@ internal sealed class LoadLoop : IDisposable
             {
                 var connection = (LoadConnection)ready[i].Token;
                 long bytes = ResponseBytes;
-                if ((ready[i].Readiness & ~Readiness.Writable) != 0) answered += connection.Receive(_scratch, Latencies, ref bytes);
+                if ((ready[i].Readiness & ~Readiness.Writable) != 0) Answered += connection.Receive(_scratch, Latencies, ref bytes);
                 ResponseBytes = bytes;
                 Feed(connection);
             }
+            if (Stopwatch.GetTimestamp() < _deadline) continue;
+            wanted -= _left;
+            _left = 0;
         }
     }
 

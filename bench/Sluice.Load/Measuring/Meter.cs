@@ -15,6 +15,7 @@ internal static class Meter
         Node[] nodes = server.HasEnded ? [] : [.. server.Nodes];
         foreach (Node node in nodes) MemoryReading.ResetPeak(node.ProcessId);
         double allocated = Allocated(server);
+        var journal = new FileSystemJournal();
         ProcessReading cpu = ProcessReading.Of(nodes);
         double compiling = JavaCompilers.Seconds(nodes);
         double exact = ExactSeconds(nodes);
@@ -31,10 +32,11 @@ internal static class Meter
         ServerReading reading = sample.Server ?? ServerReading.Since(cpu, nodes) with { AllocatedBytes = Allocated(server) - allocated };
         busy = Machine.BusySeconds() - busy;
         compiling = sample.Server is null ? Math.Clamp(JavaCompilers.Seconds(nodes) - compiling, 0, exact) : 0;
-        double foreign = Math.Max(0, (busy - stolen - reading.Cpu.Seconds - load) / seconds);
+        double journalSeconds = journal.ReadSeconds();
+        double foreign = Math.Max(0, (busy - stolen - reading.Cpu.Seconds - journalSeconds - load) / seconds);
         var result = new RunResult
         {
-            Cost = sample.Cost ?? cell.Cost(exact - compiling, sample),
+            Cost = sample.Cost ?? cell.Cost(exact - compiling + journalSeconds, sample),
             Seconds = sample.Seconds,
             CountPerSecond = sample.Count / sample.Seconds,
             MiBPerSecond = sample.Bytes / (1 << 20) / sample.Seconds,
@@ -43,6 +45,7 @@ internal static class Meter
             P999Ms = Milliseconds(sample, 0.999),
             Also = sample.Also,
             CompilingShare = compiling / exact,
+            JournalSeconds = journalSeconds,
             Server = reading,
             AllocatedPerCount = reading.AllocatedBytes / sample.Count,
             DirtyMiB = MemoryReading.DirtyMiB(),

@@ -26,10 +26,11 @@ internal static class PacedSlices
         double cpu = 0;
         for (int kept = 0; kept < wanted;)
         {
+            var journal = new FileSystemJournal();
             double before = ServerSeconds(server);
             double stolen = Machine.StolenSeconds();
             double taken = loop.RunPaced(requests, cell.Rate);
-            double used = ServerSeconds(server) - before;
+            double used = ServerSeconds(server) - before + journal.ReadSeconds();
             if (Machine.StolenSeconds() - stolen > MostStolenSeconds && ++paused <= MostReplacedTimes * wanted)
             {
                 MemoryBacking.Back(directory, (long)(wanted - kept) * requests * cell.Bytes * cell.Nodes);

@@ -23,6 +23,9 @@ internal sealed record RunResult
     /// <summary>The part of the server's CPU time in which Java compiled. The cost is without it.</summary>
     public required double CompilingShare { get; init; }
 
+    /// <summary>The CPU time of the <see cref="FileSystemJournal"/>. The cost includes it.</summary>
+    public required double JournalSeconds { get; init; }
+
     public required ServerReading Server { get; init; }
 
     /// <summary>The bytes that the server allocated, divided by what the cell counts.</summary>

@@ -13,27 +13,31 @@ internal static class Chart
     private const string Grey = "#7a7f87";
     private const string Blue = "#3382d9";
     private const string Orange = "#d4661a";
+    private const string Green = "#2e9a6b";
     private const int Width = 760;
     private const int Left = 300;
     private const int Right = Width - 50;
-    private const int Top = 70;
+    private const int Top = 92;
     private const int RowHeight = 22;
     private const int BarHeight = 14;
+    private const int SecondBarOffset = BarHeight + 2;
 
     private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
 
-    /// <summary>A ratio that is NaN stands for a cell that failed. It is listed without a bar.</summary>
-    public static string Draw(IReadOnlyCollection<(string Title, double Ratio)> bars)
+    public static string Draw(IReadOnlyCollection<ChartRow> rows)
     {
-        double[] powers = [0, .. bars.Select(bar => Math.Log2(bar.Ratio)).Where(double.IsFinite)];
+        double[] powers = [0, .. rows.SelectMany(row => (double[])[row.Ratio, row.FlushingRatio ?? 1], (_, ratio) => PowerOf(ratio))];
+        int secondBars = rows.Count(row => row.FlushingRatio is not null);
         int least = (int)Math.Floor(powers.Min());
         int most = Math.Max(1, (int)Math.Ceiling(powers.Max()));
-        int bottom = Top + (bars.Count * RowHeight);
+        int bottom = Top + (rows.Count * RowHeight) + (secondBars * SecondBarOffset);
         XElement svg = Element(
             "svg", ("width", Width), ("height", bottom + 8), ("viewBox", $"0 0 {Width} {bottom + 8}"), ("role", "img"),
             ("font-family", "system-ui, sans-serif"), ("font-size", 13), ("fill", Grey));
         svg.Add(new XElement(Svg + "title", Caption), Text(Caption, 4, 18, ("font-size", 16), ("font-weight", 600)));
-        svg.Add(Text("Above 1, Sluice needs less. The scale is logarithmic.", 4, 38));
+        svg.Add(Text("Sluice flushes before it acknowledges. Above 1, Sluice needs less. The scale is logarithmic.", 4, 38));
+        svg.Add(Text("■ Kafka's defaults, which don't flush", 4, 58, ("fill", Blue)));
+        if (secondBars > 0) svg.Add(Text("■ Kafka with flush.messages=1", Left, 58, ("fill", Green)));
         for (int power = least; power <= most; power++)
         {
             svg.Add(Text(Times(Math.Pow(2, power), "0.###"), X(power), Top - 8, ("text-anchor", "middle")));
@@ -41,22 +45,34 @@ internal static class Chart
                 "rect", ("x", X(power)), ("y", Top), ("width", 1), ("height", bottom - Top), ("opacity", power == 0 ? 1 : 0.2)));
         }
         int y = Top;
-        foreach ((string title, double ratio) in bars.OrderByDescending(bar => bar.Ratio))
+        foreach (ChartRow row in rows.OrderByDescending(row => row.Ratio))
         {
-            double end = X(double.IsFinite(Math.Log2(ratio)) ? Math.Log2(ratio) : 0);
-            string colour = ratio >= 1 ? Blue : Orange;
-            svg.Add(Text(title, Left - 12, y + 15, ("text-anchor", "end")));
+            svg.Add(Text(row.Title, Left - 12, y + 15, ("text-anchor", "end")));
+            AddBar(row.Ratio, Blue);
+            if (row.FlushingRatio is { } flushingRatio)
+            {
+                y += SecondBarOffset;
+                AddBar(flushingRatio, Green);
+            }
+            y += RowHeight;
+        }
+        return $"{svg}\n";
+
+        void AddBar(double ratio, string colourOfGain)
+        {
+            double end = X(PowerOf(ratio));
+            string colour = ratio >= 1 ? colourOfGain : Orange;
             svg.Add(Element(
                 "rect", ("x", Math.Min(end, X(0))), ("y", y + 4), ("width", Math.Round(Math.Abs(end - X(0)))), ("height", BarHeight),
                 ("fill", colour)));
             string figure = double.IsNaN(ratio) ? "failed" : Times(ratio, ratio < 2 ? "0.00" : "0.0");
             svg.Add(Text(figure, Math.Max(end, X(0)) + 6, y + 15, ("fill", colour), ("font-weight", 600)));
-            y += RowHeight;
         }
-        return $"{svg}\n";
 
         double X(double power) => Math.Round(Left + ((Right - Left) * (power - least) / (most - least)));
     }
+
+    private static double PowerOf(double ratio) => double.IsFinite(Math.Log2(ratio)) ? Math.Log2(ratio) : 0;
 
     private static string Times(double ratio, string format) => ratio.ToString(format, CultureInfo.InvariantCulture) + "×";
 

@@ -13,7 +13,7 @@ internal sealed class Summary
     private readonly CellRuns[] _cells;
     private readonly string[] _servers;
     private readonly string[] _brokers;
-    private readonly string? _kafka;
+    private readonly string[] _kafkas;
     private readonly string? _sluice;
 
     private Summary(CellRuns[] cells)
@@ -21,8 +21,9 @@ internal sealed class Summary
         _cells = cells;
         _servers = [.. cells.SelectMany(cell => cell.Servers).Distinct().Order(StringComparer.Ordinal).OrderBy(ServerSource.KindOf)];
         _brokers = Array.FindAll(_servers, server => ServerSource.KindOf(server) != ServerKind.Floor);
-        _kafka = Array.Find(_servers, server => ServerSource.KindOf(server) == ServerKind.Kafka);
-        _sluice = Array.Find(_servers, server => ServerSource.KindOf(server) == ServerKind.Sluice);
+        _sluice = _servers.Except([ServerSource.UnflushedSluice])
+            .FirstOrDefault(server => ServerSource.KindOf(server) == ServerKind.Sluice);
+        _kafkas = _sluice is null ? [] : Array.FindAll(_servers, server => ServerSource.KindOf(server) == ServerKind.Kafka);
     }
 
     /// <summary>If several files have a cell, the last one counts.</summary>
@@ -35,17 +36,20 @@ internal sealed class Summary
     public void Report(TextWriter output, string? chartPath)
     {
         string each = string.Join(" : ", _brokers.Select(Label));
-        string[] ratio = _kafka is null || _sluice is null ? [] : [$"{Label(_kafka)} ÷ {Label(_sluice)}"];
-        string[] titles = ["Work", "Unit", .. _servers.Select(Label), .. ratio, $"Per second, {each}", "p99 ms", "p99.9 ms", "Also"];
+        IEnumerable<string> ratios = _kafkas.Select(kafka => $"{Label(kafka)} ÷ {Label(_sluice!)}");
+        string[] titles = ["Work", "Unit", .. _servers.Select(Label), .. ratios, $"Per second, {each}", "p99 ms", "p99.9 ms", "Also"];
         output.WriteLine($"| {string.Join(" | ", titles)} |");
         output.WriteLine($"|{string.Concat(titles.Select(_ => "---|"))}");
         foreach (CellRuns cell in _cells) output.WriteLine($"| {string.Join(" | ", Row(cell))} |");
         if (chartPath is null) return;
-        (string, double)[] bars =
+        string? plain = _kafkas.FirstOrDefault();
+        ChartRow[] bars =
         [
             .. from cell in _cells
-               where cell.Unit.StartsWith("CPU-", StringComparison.Ordinal) && cell.Has(_kafka) && cell.Has(_sluice)
-               select (cell.Title + (IsWarming(cell, _kafka!) ? " (warming)" : ""), Ratio(cell)),
+               where cell.Unit.StartsWith("CPU-", StringComparison.Ordinal) && cell.Has(plain) && cell.Has(_sluice)
+               select new ChartRow(
+                   cell.Title + (IsWarming(cell, plain!) ? " (warming)" : ""), Ratio(cell, plain!),
+                   cell.Has(ServerSource.FlushingKafka) ? Ratio(cell, ServerSource.FlushingKafka) : null),
         ];
         if (bars.Length == 0) throw new ArgumentException("--chart: no cell has the CPU time of both Apache Kafka and Sluice");
         File.WriteAllText(chartPath, Chart.Draw(bars));
@@ -54,6 +58,8 @@ internal sealed class Summary
     private static string Label(string server) => server switch
     {
         "kafka" => "Kafka",
+        ServerSource.FlushingKafka => "Kafka, flushing",
+        ServerSource.UnflushedSluice => "Sluice, not flushing",
         "sluice" => "Sluice",
         "floor" => "Floor",
         _ => server,
@@ -67,16 +73,29 @@ internal sealed class Summary
         return Figures.Range(cell.Of(server, "cost")) + (cell.IsNoisy(server) ? ", noisy" : "") + (isWarming ? ", warming" : "");
     }
 
+    // The floor for an awaited record is one flush, plus a round trip to a server that doesn't flush.
+    private static string? CompareWithDisk(CellRuns cell, DiskFigure figure, string server)
+    {
+        double disk = cell.Of(server, "also").Median;
+        if (figure == DiskFigure.WriteRate) return $"reaches {Figures.Percent(cell.Of(server, "mib_per_s").Median / disk)} of that";
+        if (figure != DiskFigure.FlushTime || !cell.Has(ServerSource.UnflushedSluice)) return null;
+        double floorMs = disk + RoundTripMs(ServerSource.UnflushedSluice);
+        return $"takes {Figures.Short(RoundTripMs(server) / floorMs)} × the floor of {Figures.Short(floorMs)} ms";
+
+        double RoundTripMs(string name) => 1000 / cell.Of(name, "count_per_s").Median;
+    }
+
     private static bool IsWarming(CellRuns cell, string server) => cell.Of(server, "compiling_share").Median > MostCompilingShare;
 
-    private double Ratio(CellRuns cell) => cell.Cost(_kafka!) / cell.Cost(_sluice!);
+    private double Ratio(CellRuns cell, string kafka) => cell.Cost(kafka) / cell.Cost(_sluice!);
 
     private IEnumerable<string> Row(CellRuns cell)
     {
         yield return cell.Title == cell.Name ? $"`{cell.Name}`" : $"{cell.Title} (`{cell.Name}`)";
         yield return cell.Unit;
         foreach (string server in _servers) yield return Cost(cell, server);
-        if (_kafka is not null && _sluice is not null) yield return double.IsNaN(Ratio(cell)) ? "" : $"**{Figures.Short(Ratio(cell))}**";
+        foreach (double ratio in _kafkas.Select(kafka => Ratio(cell, kafka)))
+            yield return double.IsNaN(ratio) ? "" : $"**{Figures.Short(ratio)}**";
         yield return cell.Unit.StartsWith("CPU-", StringComparison.Ordinal) ? Medians(cell, "count_per_s") : "";
         yield return Medians(cell, "p99_ms");
         yield return Medians(cell, "p999_ms");
@@ -86,6 +105,13 @@ internal sealed class Summary
     private IEnumerable<string> Remarks(CellRuns cell)
     {
         if (Medians(cell, "also") is { Length: > 0 } also) yield return $"{also} {cell.AlsoUnit}";
+        if (cell.Cell is ClosedLoopCell { DiskFigure: var figure })
+        {
+            foreach (string sluice in _brokers.Except([ServerSource.UnflushedSluice]).Where(server => cell.Of(server, "also").Median > 0))
+            {
+                if (CompareWithDisk(cell, figure, sluice) is { } comparison) yield return $"{Label(sluice)} {comparison}";
+            }
+        }
         if (cell.Cell is ManyPartitionsCell && Medians(cell, "rss_mib") is { Length: > 0 } memory) yield return $"{memory} MiB when idle";
         if (Array.Find(_cells, other => other.Name == cell.Cell?.ComparedWith) is { } compared)
             yield return $"{Each(cell, server => cell.Cost(server) / compared.Cost(server))} × `{compared.Name}`";

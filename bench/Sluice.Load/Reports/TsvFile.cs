@@ -16,7 +16,7 @@ internal sealed class TsvFile : IDisposable
         ("allocated_bytes", run => run.Server.AllocatedBytes), ("allocated_per_count", run => run.AllocatedPerCount),
         ("also", run => run.Also), ("dirty_mib", run => run.DirtyMiB), ("writeback_mib", run => run.WritebackMiB),
         ("load_cores", run => run.LoadCores), ("foreign_cores", run => run.ForeignCores),
-        ("compiling_share", run => run.CompilingShare),
+        ("compiling_share", run => run.CompilingShare), ("journal_s", run => run.JournalSeconds),
     ];
 
     private readonly List<string> _lines = [];

@@ -53,6 +53,9 @@ internal sealed class Node : IDisposable
     /// <summary>Reports the allocated bytes, or null if the server can't.</summary>
     public AllocationProbe? Allocations { get; private set; }
 
+    /// <summary>Null unless <see cref="SlowDownFlushes"/> was called.</summary>
+    public SlowFlushes? SlowFlushes { get; private set; }
+
     public bool HasEnded => _process is null ? !Directory.Exists($"/proc/{_source.RunningProcessId}") : !_process.IsRunning;
 
     private string PropertiesFile => Path.Combine(_directory!, "server.properties");
@@ -67,11 +70,16 @@ internal sealed class Node : IDisposable
         foreach (ChildProcess process in Started.Values) process.Kill();
     }
 
+    /// <summary>Takes effect at the next start.</summary>
+    public void SlowDownFlushes() =>
+        SlowFlushes = new SlowFlushes(_directory ?? throw new NotSupportedException("a running server's flushes can't be slowed down"));
+
     /// <summary>Starts the process without waiting for it.</summary>
     public void Launch(bool isProbed, long? heapBytes = null, int? cores = null)
     {
         if (_process is null) return;
         _process.Variables.Clear();
+        SlowFlushes?.AddTo(_process.Variables);
         if (_source.Kind == ServerKind.Kafka) _process.Variables[ApacheKafka.Variable] = _source.Place;
         else if (isProbed) Allocations = AllocationProbe.Create(_directory!, _process.Variables);
         if (heapBytes is not null) _process.Variables["DOTNET_GCHeapHardLimit"] = $"{heapBytes:x}";

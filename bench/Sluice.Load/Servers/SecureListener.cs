@@ -21,10 +21,10 @@ internal static class SecureListener
     /// <summary>The settings with which the nodes use this listener among themselves too. It must have logins.</summary>
     public static string[] BetweenNodes => [$"inter.broker.listener.name={Name}", "sasl.mechanism.inter.broker.protocol=PLAIN"];
 
-    /// <summary>The lines of a properties file with which Apache's Java clients use this listener. It must have logins.</summary>
-    public static string[] JavaClientSettings =>
+    /// <summary>The lines of a properties file with which Apache's Java clients use this listener.</summary>
+    public static string[] JavaClientSettings(bool hasLogins) =>
     [
-        "security.protocol=SASL_SSL", "ssl.truststore.type=PEM",
+        $"security.protocol={(hasLogins ? "SASL_SSL" : "SSL")}", "ssl.truststore.type=PEM",
         $"ssl.truststore.certificates={Authority.AuthorityPem.ReplaceLineEndings("\\n")}", "sasl.mechanism=PLAIN",
         $"sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username={User} password={Password};",
     ];

@@ -1,6 +1,7 @@
 using Sluice.Load.Wire;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.TestKit;
 
 namespace Sluice.Load.Servers;
 
@@ -12,6 +13,10 @@ internal sealed class Server : IDisposable
 {
     /// <summary>In a setting, this stands for the id of each node.</summary>
     public const string NodeId = "{id}";
+
+    private const string KafkaFlushSetting = "log.flush.interval.messages";
+
+    private bool _doesKafkaFlush;
 
     /// <summary>Formats the nodes without starting them. The floor and a server that is already running always have one node.</summary>
     public Server(ServerSource source, string parentDirectory, IReadOnlyList<string> settings, int nodes = 1)
@@ -42,20 +47,22 @@ internal sealed class Server : IDisposable
     /// <summary>An address for requests that any node can answer.</summary>
     public Endpoint Endpoint => Nodes[0].Endpoint;
 
-    /// <summary>The <c>acks</c> of producers, which wait for all replicas in a cluster.</summary>
-    public short Acks => IsCluster ? Requests.AllAcks : (short)1;
-
     /// <summary>True if any node has ended.</summary>
     public bool HasEnded => Nodes.Any(node => node.HasEnded);
 
     private bool IsCluster => Nodes.Count > 1;
 
-    public static Server Start(ServerSource source, string parentDirectory, IReadOnlyList<string> settings, int nodes = 1)
+    public static Server Start(
+        ServerSource source, string parentDirectory, IReadOnlyList<string> settings, int nodes = 1, bool hasSlowFlushes = false)
     {
         var server = new Server(source, parentDirectory, settings, nodes);
         try
         {
-            foreach (Node node in server.Nodes) node.Launch(isProbed: true);
+            foreach (Node node in server.Nodes)
+            {
+                if (hasSlowFlushes) node.SlowDownFlushes();
+                node.Launch(isProbed: true);
+            }
             server.AwaitReady();
             return server;
         }
@@ -74,6 +81,21 @@ internal sealed class Server : IDisposable
             using AdminConnection admin = node.AwaitAdmin();
             if (IsCluster) admin.AwaitBrokers(Nodes.Count);
         }
+    }
+
+    /// <summary>Makes <c>flush.messages=1</c> the default of all of Kafka's topics, or undoes that. Waits until each node has it.</summary>
+    public void SetKafkaFlushing(bool flushes)
+    {
+        if (flushes == _doesKafkaFlush) return;
+        string messages = flushes ? "1" : $"{long.MaxValue}";
+        using (var admin = new AdminConnection(Endpoint)) admin.SetClusterDefault(KafkaFlushSetting, messages);
+        foreach (Node node in Nodes)
+        {
+            using var admin = new AdminConnection(node.Endpoint);
+            if (!Until.Holds(() => admin.ReadBrokerSetting(node.Id, KafkaFlushSetting) == messages))
+                throw new TimeoutException($"node {node.Id} of {Name} has not taken {KafkaFlushSetting}={messages}");
+        }
+        _doesKafkaFlush = flushes;
     }
 
     public Endpoint LeaderOf(int partition) => Nodes[partition % Nodes.Count].Endpoint;

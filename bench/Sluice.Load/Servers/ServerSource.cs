@@ -8,6 +8,16 @@ namespace Sluice.Load.Servers;
 /// <param name="Place">The directory of the program, or empty for a running server.</param>
 internal sealed record ServerSource(string Name, ServerKind Kind, string Place)
 {
+    /// <summary>Kafka with <c>flush.messages=1</c>. It uses the nodes of the first Kafka, so that only one must be warmed up.</summary>
+    public const string FlushingKafka = "kafka-flush";
+
+    /// <summary>The program of the first Sluice, which acknowledges without flushing.</summary>
+    public const string UnflushedSluice = "sluice-noflush";
+
+    public const string FlushSetting = "sluice.log.flush.before.ack";
+
+    public bool IsFlushingKafka => Name == FlushingKafka;
+
     public Endpoint RunningAt { get; private init; }
 
     public int RunningProcessId { get; private init; }

@@ -31,7 +31,7 @@ internal sealed class ServerTopics(Server server)
         byte[] batch = Requests.Batch(BatchBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         AskLeaders("producing to", topics, partitions, (leader, asked) =>
         {
-            var request = new ProduceRequest { Acks = server.Acks, TimeoutMs = 50_000, TopicData = [] };
+            var request = new ProduceRequest { Acks = Requests.AllAcks, TimeoutMs = 50_000, TopicData = [] };
             foreach (IGrouping<string, int> topic in asked)
             {
                 request.TopicData.Add(new() { Name = topic.Key, PartitionData = [] });

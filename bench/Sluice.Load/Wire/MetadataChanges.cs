@@ -8,6 +8,7 @@ internal static class MetadataChanges
 {
     private const int TimeoutMs = 50_000;
     private const sbyte TopicResource = 2;
+    private const sbyte BrokerResource = 4;
     private const string Retention = "retention.ms";
     private const string ClientEntity = "client-id";
 
@@ -56,6 +57,48 @@ internal static class MetadataChanges
         };
         var response = admin.Ask<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, request, found => found.Results[0].ErrorCode);
         return response.Results[0].Configs[0].Value == $"{retentionMs}";
+    }
+
+    public static void SetClusterDefault(this AdminConnection admin, string name, string value)
+    {
+        var request = new IncrementalAlterConfigsRequest
+        {
+            Resources = [new() { ResourceType = BrokerResource, ResourceName = "", Configs = [new() { Name = name, Value = value }] }],
+        };
+        var response = admin.Ask<IncrementalAlterConfigsResponse>(ApiKey.IncrementalAlterConfigs, 1, request);
+        Responses.ExpectSuccess($"setting {name}", 1, response.Responses.Select(result => result.ErrorCode));
+    }
+
+    public static string? ReadBrokerSetting(this AdminConnection admin, int broker, string name)
+    {
+        var request = new DescribeConfigsRequest
+        {
+            Resources = [new() { ResourceType = BrokerResource, ResourceName = $"{broker}", ConfigurationKeys = [name] }],
+        };
+        var response = admin.Ask<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, request, found => found.Results[0].ErrorCode);
+        return response.Results[0].Configs[0].Value;
+    }
+
+    /// <summary>Reorders the replicas, so that each partition prefers the node that is so many places behind its first leader.</summary>
+    public static void RotateReplicas(this AdminConnection admin, string topic, int partitions, int nodes, int places)
+    {
+        var request = new AlterPartitionReassignmentsRequest { TimeoutMs = TimeoutMs, Topics = [new() { Name = topic, Partitions = [] }] };
+        for (int i = 0; i < partitions; i++)
+            request.Topics[0].Partitions.Add(new() { PartitionIndex = i, Replicas = [.. Replicas(i + places, nodes).BrokerIds] });
+        var response = admin.Ask<AlterPartitionReassignmentsResponse>(
+            ApiKey.AlterPartitionReassignments, 0, request, static result => result.ErrorCode);
+        Responses.ExpectSuccess($"reassigning {topic}", partitions, response.Responses[0].Partitions.Select(result => result.ErrorCode));
+    }
+
+    public static void ElectPreferredLeaders(this AdminConnection admin, string topic, int partitions)
+    {
+        var request = new ElectLeadersRequest
+        {
+            TimeoutMs = TimeoutMs, TopicPartitions = [new() { Topic = topic, Partitions = [.. Enumerable.Range(0, partitions)] }],
+        };
+        var response = admin.Ask<ElectLeadersResponse>(ApiKey.ElectLeaders, 2, request, static result => result.ErrorCode);
+        IEnumerable<short> errors = response.ReplicaElectionResults[0].PartitionResult.Select(result => result.ErrorCode);
+        Responses.ExpectSuccess($"electing the leaders of {topic}", partitions, errors);
     }
 
     /// <summary>Sets the <c>producer_byte_rate</c> of client ids, or removes it.</summary>
