@@ -27,6 +27,9 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
 
     private const int KeptNameBytes = 16 * 1024;
 
+    /// <summary>In Apache Kafka, the timeout is only for followers. So a client that needs none may send 0, and expect success.</summary>
+    private const int LeastFlushTimeoutMs = 1_000;
+
     private ProduceTopic[] _topics = new ProduceTopic[1];
     private ProducePartition[] _slots = new ProducePartition[1];
     private byte[] _names = [];
@@ -40,7 +43,6 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     private int _open;   // Staged batches, waiters, and 1 until EndStaging was called. At 0 the request is complete.
     private bool _holdsFrame;
     private bool _isWaiting;
-    private int _generation;
 
     /// <summary>Where the transactional id is in the frame. The length is −1 if there is none.</summary>
     public (int Start, int Length) TransactionalId { get; set; }
@@ -202,14 +204,15 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         CompleteOne();
     }
 
-    /// <summary>The wait for an acknowledgement is over. A waiter of an earlier request is ignored.</summary>
+    /// <summary>The wait for an acknowledgement is over. A waiter whose time is over may be of an earlier request.</summary>
     public void OnAcknowledged(ProduceWaiter waiter)
     {
-        if (waiter.Generation != _generation || _waiters is null || waiter.Index < 0) return;
-        ProduceWaiter last = _waiters[waiter.Index] = _waiters[^1];
+        if (waiter.Index < 0) return;
+        ProduceWaiter last = _waiters![waiter.Index] = _waiters[^1];
         last.Index = waiter.Index;
         _waiters.RemoveAt(_waiters.Count - 1);
         if (waiter.Error != ErrorCode.None) _slots[waiter.Slot].Refuse(waiter.Error);
+        pool.Return(waiter);
         CompleteOne();
     }
 
@@ -274,16 +277,13 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             if (Acks == -1 && !outcome.HasEnoughInSync) _slots[slotIndex].Refuse(ErrorCode.NotEnoughReplicasAfterAppend);
             return;
         }
-        var waiter = new ProduceWaiter(Context.Loop.Lane, this, slotIndex, _generation)
-        {
-            EndOffset = endOffset,
-            Leader = outcome.Leader,
-            NeedsCommit = needsCommit,
-            NeedsFlush = needsFlush,
-        };
+        ProduceWaiter waiter = pool.RentWaiter(Context.Loop.Lane);
+        (waiter.Operation, waiter.Slot, waiter.EndOffset, waiter.Leader) = (this, slotIndex, endOffset, outcome.Leader);
+        (waiter.NeedsCommit, waiter.NeedsFlush) = (needsCommit, needsFlush);
         if (!partition.TryWait(waiter))
         {
             if (waiter.Error != ErrorCode.None) _slots[slotIndex].Refuse(waiter.Error);
+            pool.Return(waiter);
             return;
         }
         if (!_isWaiting) Context.Loop.Counters.OnProduceWaits(begins: true);
@@ -292,7 +292,9 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         waiter.Index = _waiters.Count;
         _waiters.Add(waiter);
         _open++;
-        if (!IsArmed) Context.Loop.Lane.Arm(this, Context.Loop.Lane.Now.PlusMs(Math.Max(0, TimeoutMs)));
+        bool waitsOnlyForDisk = !needsFollowers || outcome.Leader!.Replicas.Length == 1;
+        int timeoutMs = Math.Max(TimeoutMs, waitsOnlyForDisk ? LeastFlushTimeoutMs : 0);
+        if (!IsArmed) Context.Loop.Lane.Arm(this, Context.Loop.Lane.Now.PlusMs(timeoutMs));
     }
 
     /// <summary>
@@ -337,7 +339,6 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
 
     private void Recycle()
     {
-        _generation++;
         ReleaseReplacements();
         if (_topicCount > KeptSlots) _topics = new ProduceTopic[1];
         else Topics.Clear();

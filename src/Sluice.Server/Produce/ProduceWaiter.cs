@@ -6,17 +6,17 @@ namespace Sluice.Server.Produce;
 /// <summary>
 /// Waits for the acknowledgement of a batch that was appended. When the wait is over, it runs on the loop of the request.
 /// </summary>
-internal sealed class ProduceWaiter(Lane lane, ProduceOperation operation, int slot, int generation) : AckWaiter(lane)
+internal sealed class ProduceWaiter(Lane lane) : AckWaiter(lane)
 {
-    /// <summary>The slot of the batch's partition.</summary>
-    public int Slot { get; } = slot;
+    /// <summary>Null while the waiter is in its <see cref="ProducePool"/>.</summary>
+    public ProduceOperation? Operation { get; set; }
 
-    /// <summary>Tells apart the requests that use the same operation one after the other.</summary>
-    public int Generation { get; } = generation;
+    /// <summary>The slot of the batch's partition.</summary>
+    public int Slot { get; set; }
 
     /// <summary>Its place among the waiters of the request, which may be thousands, or −1 if its time is over.</summary>
     public int Index { get; set; }
 
     /// <inheritdoc/>
-    public override void Run(Lane lane) => operation.OnAcknowledged(this);
+    public override void Run(Lane lane) => Operation!.OnAcknowledged(this);
 }

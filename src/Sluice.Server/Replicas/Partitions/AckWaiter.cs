@@ -10,13 +10,13 @@ namespace Sluice.Server.Replicas.Partitions;
 internal abstract class AckWaiter(Lane lane) : PartitionWaiter(lane)
 {
     /// <summary>The offset after the last record.</summary>
-    public required long EndOffset { get; init; }
+    public required long EndOffset { get; set; }
 
     /// <summary>
     /// The value of <see cref="AppendOutcome.Leader"/> after the append. If this node lost the leadership since then, the log may
     /// have been truncated, so the records must not be acknowledged even if the node leads again.
     /// </summary>
-    public required PartitionLeader? Leader { get; init; }
+    public required PartitionLeader? Leader { get; set; }
 
     /// <summary>True if it waits until all in-sync replicas have the records.</summary>
     public bool NeedsCommit { get; set; }
