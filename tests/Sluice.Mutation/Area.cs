@@ -38,6 +38,8 @@ internal sealed record Area(string Name, string Project, string Files, params Te
     private const string CommitFiles = "Runtime/(TransactionWriter|TaskRun|TaskStart|OutputBuffer)|Tasks/TaskMarks"
         + "|State/(CopyProgress|Changelog(Position|Format|Purge)|Checkpoint|PartitionEnd|ChangeBuffer|StoreJournal|SnapshotFile)";
 
+    private const string JournalFiles = "Journal/|Recovery/(Journal|FirstJournal|SegmentReplay|StoredEntry)";
+
     private const string OutboxFiles = @"Relay\.|RelayLease|OrderedSend|SendFailure|EventTable|EventBatches|Inbox|Stored";
 
     public static IReadOnlyList<Area> All { get; } =
@@ -80,7 +82,7 @@ internal sealed record Area(string Name, string Project, string Files, params Te
             Cli("Membership.DrainTests"), Cli("Membership.RemovalTests"), Cli("Membership.HiddenTopicsTests"),
             Cli("Membership.MembershipRaceTests")),
         new("events", "Sluice.Streams", "Events/", Streams("Events.ResultHeaderTests")),
-        new("journal", "Sluice.Storage", "Journal/|Recovery/JournalReplay", Storage("Sluice.Tests.Storage.Journal")),
+        new("journal", "Sluice.Storage", JournalFiles, Storage("Sluice.Tests.Storage.Journal")),
         new("kept", "Sluice.Storage", "Keeping/", Storage("Sluice.Tests.Storage.Keeping")),
         new(
             "kept", "Sluice.Server", "Replicas/Keeping/(LogKeeping|KeptFolders)",

@@ -18,6 +18,7 @@ internal enum FollowerEvent
     MustPause,
     PauseEnded,
     DownloadFailed,
+    FlushTakesLong,
 
     /// <summary>What the state waits for has succeeded.</summary>
     Done,

@@ -45,14 +45,15 @@ internal static class FollowerRules
         (Ready or Paused, MustDownload) => (Downloading, None),
         (Ready or Paused, MustAskLeader) => (AskingLeader, LeaveSession),
         (Ready or Paused or AskingLeader, MustTruncate) => (Truncating, LeaveSession),
-        (Ready or Paused or Appending or Flushing or Truncating or AskingLeader, MustPause) => (Paused, Pause),
+        (Flushing, FlushTakesLong) => (FlushingAlone, LeaveSession),
+        (Ready or Paused or Appending or Flushing or FlushingAlone or Truncating or AskingLeader, MustPause) => (Paused, Pause),
 
         (AwaitingHandOver, Done) => (AwaitingWriter, AwaitWriter),
         (Downloading, Done) => (Ready, AppendDownload),
         (AwaitingWriter or Discarding, Done) => (Flushing, Join),
         (Downloading or Discarding, DownloadFailed) => (Flushing, Join),
         (Appending, Done) => (Flushing, Flush),
-        (Flushing or Truncating, Done) => (Ready, IncludeInNextFetch),
+        (Flushing or FlushingAlone or Truncating, Done) => (Ready, IncludeInNextFetch),
         _ => null,
     };
 }

@@ -23,6 +23,9 @@ internal enum FollowerState
     /// <summary>Takes no time for a topic that doesn't flush before it acknowledges.</summary>
     Flushing,
 
+    /// <summary>The log's own flush takes long, so the fetches go on without the partition.</summary>
+    FlushingAlone,
+
     /// <summary>The log's writer removes records, or notes that the leader has removed some.</summary>
     Truncating,
 

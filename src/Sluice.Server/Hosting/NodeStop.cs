@@ -266,6 +266,7 @@ internal sealed class NodeStop(
     {
         try
         {
+            directory.Journal?.DeleteFiles();
             directory.CleanShutdown.Write(brokerEpoch);
         }
         catch (DiskException failure)

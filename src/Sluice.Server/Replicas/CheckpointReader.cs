@@ -32,6 +32,13 @@ internal sealed class CheckpointReader(LogDirectory directory, ILogger log)
         topicId, isClean, _recoveryPoints.Of(partition), _logStarts.Of(partition), _highWatermarks.Of(partition),
         _cleanerOffsets.Of(partition));
 
+    /// <summary>Takes later recovery points than the file has. A new directory has no file yet.</summary>
+    public void RaiseRecoveryPoints(IReadOnlyDictionary<TopicPartition, long> known)
+    {
+        foreach ((TopicPartition partition, long offset) in known)
+            _recoveryPoints.Offsets[partition] = Math.Max(offset, _recoveryPoints.Of(partition));
+    }
+
     /// <summary>
     /// Removes all other replicas from the files. Otherwise a new topic with the name of a deleted one could get the offsets of the old
     /// one.

@@ -1,4 +1,3 @@
-using System.Numerics;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Server.Replicas.Keeping;
@@ -41,8 +40,11 @@ internal sealed class ReplicaFinder(
     public List<(TopicPartition Partition, string Path)> LeftBehind { get; } = [];
 
     /// <summary>Adds the logs of the replicas to the queue.</summary>
-    public void Find(LogsToOpen queue)
+    /// <param name="queue">The queue.</param>
+    /// <param name="replayed">The recovery points that the journal has shown.</param>
+    public void Find(LogsToOpen queue, IReadOnlyDictionary<TopicPartition, long> replayed)
     {
+        _checkpoints.RaiseRecoveryPoints(replayed);
         directory.CleanShutdown.Delete();
         foreach (PartitionDirectoryEntry entry in directory.ListPartitions(services.Log.FolderIgnored, ids.Has))
         {
@@ -302,11 +304,8 @@ internal sealed class ReplicaFinder(
 
     private bool IsCurrent(TopicPartition partition, Uuid topicId) => image.Topics.Find(partition.Topic)?.Id == topicId;
 
-    /// <summary>
-    /// Returns true if an id is a damaged copy of the current topic's. The ids of two topics are random, so about 64 of their bits differ.
-    /// </summary>
-    private bool IsMisspelt(TopicPartition partition, Uuid topicId) => image.Topics.Find(partition.Topic)?.Id is { } current
-        && BitOperations.PopCount(current.High ^ topicId.High) + BitOperations.PopCount(current.Low ^ topicId.Low) is > 0 and <= 20;
+    private bool IsMisspelt(TopicPartition partition, Uuid topicId) =>
+        image.Topics.Find(partition.Topic)?.Id is { } current && TopicIdRepair.IsMisspelt(topicId, current);
 
     private bool BelongsHere(TopicPartition partition) =>
         image.Topics.Partition(partition.Topic, partition.Partition)?.Replicas.Contains(services.NodeId) == true;

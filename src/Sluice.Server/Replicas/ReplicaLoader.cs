@@ -172,10 +172,10 @@ internal sealed class ReplicaLoader(
         try
         {
             InventoryId.Establish(directory);
-            ReplayJournal(directory);
+            JournalReplay replay = ReplayJournal(directory);
             var kept = new KeptFolders(services, image, directory, settings, _startedAtMs);
             var finder = new ReplicaFinder(services, image, directory, ids, kept);
-            finder.Find(queue);
+            finder.Find(queue, replay.RecoveryPoints);
             lock (_gate)
             {
                 _kept.AddRange(kept.Logs);
@@ -196,12 +196,14 @@ internal sealed class ReplicaLoader(
         OnWorkDone();
     }
 
-    private void ReplayJournal(LogDirectory directory)
+    private JournalReplay ReplayJournal(LogDirectory directory)
     {
         var replay = new JournalReplay(directory);
         replay.Run();
         foreach (string path in replay.CorruptFiles) services.Log.JournalCorrupt(path);
         if (replay.ReplayedBytes > 0) services.Log.JournalReplayed(replay.ReplayedBytes, directory.Path);
+        foreach (string folder in replay.AwaitedFolders) services.Log.JournalAwaitsFolder(folder);
+        return replay;
     }
 
     private Uuid? AssignedDirectory(TopicPartition partition) =>

@@ -88,9 +88,14 @@ internal static partial class ReplicaLogMessages
     public static partial void JournalReplayed(this ILogger log, long bytes, string directory);
 
     [LoggerMessage(10221, LogLevel.Warning,
-        "Found damage in the journal {Path}, and replayed only its intact entries. After a power cut, some logs here may lack their newest "
-        + "acknowledged records, which are copied from other replicas if there are any. Check the disk.")]
+        "Found corruption in the journal {Path}, and replayed all its intact batches. After a power cut, some logs here may lack the "
+        + "other batches, which are copied from other replicas if there are any. Check the disk.")]
     public static partial void JournalCorrupt(this ILogger log, string path);
+
+    [LoggerMessage(10222, LogLevel.Warning,
+        "The folder {Path} is missing or cannot be read, so its newest records stay in the journal. Mount its volume, repair its "
+        + "permissions or put it back, and restart the node.")]
+    public static partial void JournalAwaitsFolder(this ILogger log, string path);
 
     [LoggerMessage(59, LogLevel.Warning,
         "{Path} is not needed any more, but could not be deleted: {Reason}. Delete it yourself. Otherwise the next start tries it again.")]

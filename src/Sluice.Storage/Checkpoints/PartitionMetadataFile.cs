@@ -54,6 +54,14 @@ public sealed class PartitionMetadataFile(IDisk disk, string path)
         file.FlushAgain(0);
     }
 
+    /// <summary>Lets the next flush write the file, even if that of an earlier process has failed.</summary>
+    internal void WriteAgain()
+    {
+        using IDiskFile file = disk.Open(Path, DiskOpenMode.ReadWrite);
+        byte[] content = new byte[file.Length];
+        file.WriteAt(0, content.AsSpan(0, file.ReadAt(0, content)));
+    }
+
     private static byte[] Content(Uuid topicId)
     {
         Sluice.Base.Check.That(!topicId.IsZero);

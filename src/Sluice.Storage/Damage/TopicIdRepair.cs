@@ -1,3 +1,4 @@
+using System.Numerics;
 using Sluice.Protocol;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Logs;
@@ -17,4 +18,8 @@ public static class TopicIdRepair
         directory.Disk.SyncDirectory(folder);
         return true;
     }
+
+    /// <summary>Returns true if one id is a damaged copy of another. The ids of two topics differ in about 64 bits.</summary>
+    internal static bool IsMisspelt(Uuid one, Uuid other) =>
+        BitOperations.PopCount(one.High ^ other.High) + BitOperations.PopCount(one.Low ^ other.Low) is > 0 and <= 20;
 }

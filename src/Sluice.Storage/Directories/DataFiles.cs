@@ -10,7 +10,8 @@ internal static class DataFiles
     public const string AsidePrefix = "open-N-";
 
     /// <summary>Any name may have these behind it while the file is being written, replaced or deleted.</summary>
-    public static readonly string[] StageSuffixes = [".tmp", ".flush.tmp", ".writer.tmp", ".new", ".part", ".cleaned", ".swap", ".deleted"];
+    public static readonly string[] StageSuffixes =
+        [".tmp", ".flush.tmp", ".writer.tmp", ".journal.tmp", ".round.tmp", ".new", ".part", ".cleaned", ".swap", ".deleted"];
 
     public static readonly DataFile[] InDirectory =
     [
@@ -30,8 +31,12 @@ internal static class DataFiles
             Loss: "The next start discards the inventories, with a warning.", InKafka: "replaces it, as intended"),
         new([".sluice_inventories"], "says that all logs have had a `segment-inventory`",
             Loss: "The next start doesn't count a missing inventory as lost."),
-        new([".sluice_journal_N"], "with `sluice.log.flush.before.ack`, until a clean shutdown: the journal of the newest records",
+        new([".sluice_journal_ID"], "until a clean shutdown: the journal of the newest records",
             Loss: "After a power cut, the node lacks acknowledged records.", InKafka: "ignores it, and so lacks them too"),
+        new([".sluice_journal_ID.revoked"], "says that some entries of the journal are outdated",
+            Loss: "After a crash, records that a follower has truncated may come back."),
+        new([".sluice_journal_ID.postponed"], "the newest records of replicas whose folders were out of reach at the last start",
+            Loss: "Those replicas lack acknowledged records.", InKafka: "ignores it, and so lacks them too"),
         new([".sluice_boot"], "on Linux, the machine's boot id", Loss: "After a kill, the next start assumes a power cut."),
         new([".ballast-N"], "holds space for a full disk, although its length may be 0", Loss: "A full disk has a smaller reserve."),
         new([".inode-probe"], "exists for a moment, to see whether files can be created", Loss: "Nothing happens."),
@@ -60,8 +65,6 @@ internal static class DataFiles
             Loss: "The log is compacted once more, and counts as having lost all of them in its compacted part."),
         new(["lost-records"], "marks a replica that has lost records, while its partition has no leader",
             Loss: "After a restart, the election treats the incomplete log as complete."),
-        new(["sluice-journal-ID.deleted"], "says which entries of the journal belong to this log",
-            Loss: "After a power cut, the log lacks acknowledged records.", InKafka: "deletes it"),
         new(["local-log-start"], "with tiered storage: where the log begins, and where its segments on the disk do",
             Loss: "The start comes from the checkpoint, the leader and the store."),
         new(["tiered-by-sluice-and-not-for-apache-kafka.snapshot"], "keeps Apache Kafka from treating tiered records as deleted",

@@ -6,21 +6,30 @@ using Sluice.Storage.Logs;
 namespace Sluice.Storage.Journal;
 
 /// <summary>
-/// Lets the logs of a directory share one flush: their new bytes are copied into one file, and only that is flushed.
-/// After a crash, <see cref="Recovery.JournalReplay"/> writes them to their segments again. Owned by one lane.
+/// Lets the logs of a directory share one flush: their new bytes are copied into one file, and only that is flushed. Two files take turns.
+/// After a crash, <see cref="Recovery.JournalReplay"/> writes the bytes to their segments again. Owned by one lane, unless a member says
+/// otherwise.
 /// </summary>
 /// <param name="directory">The log directory.</param>
 /// <param name="disk">Its disk, which must not make room: on a full disk, the logs can do without the journal.</param>
 internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
 {
     private const int BufferBytes = 1 << 20;
+    private const string EpochStage = ".round.tmp";
 
+    /// <summary>
+    /// Two files take up to twice their usual size, and as much again is allocated for a replay. So the journal leaves more than half of
+    /// the space above the reserve to the records.
+    /// </summary>
+    private const int FilesInFreeSpace = 24;
+
+    private const int LeastFileBytes = 16 << 10;
+
+    private readonly List<JournalFile> _sealed = []; // the oldest first
+    private readonly List<JournalTicket> _revoked = []; // guarded by itself
     private byte[]? _buffer;
     private JournalFile? _current;
-    private JournalFile? _previous;
-    private long _fileCount;
-
-    public IDisk Disk => disk;
+    private volatile bool _isClosed;
 
     public RecentAppends Recent { get; } = new();
 
@@ -28,13 +37,20 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
     public bool HasOpenFile => _current is not null;
 
     /// <summary>True until the file that was sealed last is retired. Sealing no other one meanwhile limits the space.</summary>
-    public bool IsRetiring => _previous is { IsRetired: false };
+    public bool IsRetiring => _sealed is [.., { IsRetired: false }];
 
     /// <summary>True if the open file should be sealed now.</summary>
-    public bool IsFull => _current is { } file && (file.AdmittedBytes >= FileBytes || file.IsTorn || directory.IsBelowReserve);
+    public bool IsFull => _current is { } file && (file.AdmittedBytes >= FileBytes || file.IsTorn || LacksSpace);
 
-    /// <summary>32 MiB on a real disk. Like the distance of resume points, it limits what a start reads after a crash.</summary>
-    private long FileBytes => 4L * (directory.ResumeIntervalBytes ?? ResumePoints.DefaultIntervalBytes);
+    /// <summary>True if the records need the space that the journal would take.</summary>
+    public bool LacksSpace => directory.IsBelowReserve || directory.Space.BytesAboveReserve / FilesInFreeSpace < LeastFileBytes;
+
+    /// <summary>True once the node stops. Its logs then flush their own files, and the whole journal is deleted. For any lane.</summary>
+    public bool IsClosed => _isClosed;
+
+    /// <summary>32 MiB on a real disk with room. Like the distance of resume points, it limits what a start reads after a crash.</summary>
+    private long FileBytes => Math.Min(
+        4L * (directory.ResumeIntervalBytes ?? ResumePoints.DefaultIntervalBytes), directory.Space.BytesAboveReserve / FilesInFreeSpace);
 
     /// <summary>
     /// Under the log's lock: takes a tail for the next <see cref="Commit"/>. Returns false if the journal has no room. A full file takes as
@@ -42,12 +58,20 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
     /// </summary>
     public bool TryAdmit(in LogTail tail)
     {
-        if (directory.IsBelowReserve) return false;
-        JournalFile file = _current ??= new JournalFile(directory, disk, _fileCount++);
-        if (file.IsTorn || file.AdmittedBytes >= 2 * FileBytes) return false;
-        file.AdmittedBytes += JournalEntry.HeaderSize + tail.Length;
-        if (tail.Ticket.LastFile != file) file.Tickets.Add(tail.Ticket);
-        tail.Ticket.LastFile = file;
+        if (_isClosed || LacksSpace) return false;
+        JournalFile file = _current ??= TakeSpare() ?? new JournalFile(directory, disk, directory.Random.Next());
+        long limit = 2 * FileBytes;
+        if (file.IsTorn || file.AdmittedBytes >= limit) return false;
+        file.AdmittedBytes += JournalEntry.HeaderSize + tail.Ticket.Address.Folder.Length + tail.Length;
+        int newBlocks = 0;
+        if (tail.Ticket.LastFile != file)
+        {
+            file.Tickets.Add(tail.Ticket);
+            tail.Ticket.LastFile = file;
+            newBlocks = tail.IsFolderNew ? 3 : 1; // for the folder, the topic id, and the end of the segment
+        }
+
+        file.ReplayBytes = Math.Min(file.ReplayBytes + tail.Length + (newBlocks * IUncachedFile.BlockBytes), limit);
         return true;
     }
 
@@ -64,17 +88,70 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {
             file.IsTorn = true;
-            foreach (LogTail tail in tails) tail.Ticket.Segment.Log.FlushIfExists();
+            foreach (LogTail tail in tails) tail.Ticket.Settle(tail.Ticket.BeginSettling(EpochStage));
         }
     }
 
     /// <summary>Ends the open file. The caller retires the files in the order in which it has got them.</summary>
     public JournalFile Seal()
     {
-        (_previous, _current) = (_current!, null);
-        _previous.Dispose();
-        return _previous;
+        JournalFile file = _current!;
+        _current = null;
+        file.Dispose();
+        _sealed.Add(file);
+        return file;
     }
+
+    /// <summary>Returns a retired file, which the caller uses again or deletes, or null if there is none.</summary>
+    public JournalFile? TakeSpare()
+    {
+        while (_sealed is [{ IsRetired: true } oldest, ..])
+        {
+            _sealed.RemoveAt(0);
+            if (oldest.NextUse is { } spare) return spare;
+        }
+
+        return null;
+    }
+
+    /// <summary>Admits nothing from now on. The files stay until <see cref="DeleteFiles"/>.</summary>
+    public void Close()
+    {
+        _isClosed = true;
+        _current?.Dispose();
+        _current = null;
+    }
+
+    /// <summary>When all logs are closed cleanly. What a start has postponed stays. Throws <see cref="DiskException"/>.</summary>
+    public void DeleteFiles()
+    {
+        Check.That(_isClosed);
+        JournalName.Delete(directory.Disk, directory.Path, JournalName.List(disk, directory.Path)
+            .Where(static file => file.Name.Kind is JournalFileKind.Entries or JournalFileKind.Revocation));
+    }
+
+    /// <summary>For any lane. The caller flushes the log directory. Throws <see cref="DiskException"/>.</summary>
+    public void WriteRevocation(JournalTicket ticket)
+    {
+        directory.Disk.Open(PathOfRevocation(ticket), DiskOpenMode.OpenOrCreate).Dispose();
+        lock (_revoked) _revoked.Add(ticket);
+    }
+
+    /// <summary>For any lane: deletes the revocations whose entries are gone. Throws <see cref="DiskException"/>.</summary>
+    public void DeleteNeedlessRevocations()
+    {
+        HashSet<JournalTicket> needless;
+        lock (_revoked)
+        {
+            needless = [.. _revoked.Where(static ticket => !ticket.HasEntries)];
+            _revoked.RemoveAll(needless.Contains);
+        }
+
+        foreach (JournalTicket ticket in needless) directory.Disk.DeleteFile(PathOfRevocation(ticket));
+    }
+
+    private string PathOfRevocation(JournalTicket ticket) =>
+        new JournalName(JournalFileKind.Revocation, ticket.Address.Ticket).PathIn(directory.Path);
 
     private void Write(JournalFile file, ReadOnlySpan<LogTail> tails)
     {
@@ -85,16 +162,19 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
         foreach (ref readonly LogTail tail in tails)
         {
             Check.That(tail.Ticket.LastFile == file && tail.Length > 0);
-            var entry = new JournalEntry(tail.Length, tail.Ticket.Id, tail.Ticket.Segment.BaseOffset, tail.Position, file.FlushedBytes);
-            if (used + entry.Size + JournalFile.MaxPaddingBytes > buffer.Length)
+            var entry = new JournalEntry(tail.Ticket.Address, tail.Position, tail.Length, tail.EndOffset)
+            {
+                Epoch = tail.Epoch, IsFolderNew = tail.IsFolderNew, FlushedBytes = file.FlushedBytes,
+            };
+            if (used + entry.Size > buffer.Length)
             {
                 file.Append(buffer, used);
                 used = 0;
             }
 
-            Span<byte> bytes = buffer.Slice(used + JournalEntry.HeaderSize, tail.Length);
-            if (!Recent.TryCopy(tail, bytes) && !TryRead(tail, bytes)) continue;
-            entry.Write(buffer[used..]);
+            Span<byte> batches = buffer.Slice(used + entry.BatchesAt, tail.Length);
+            if (!Recent.TryCopy(tail, batches) && !TryRead(tail, batches)) continue;
+            (entry with { Checksum = Crc32C.Compute(batches) }).Write(buffer[used..], file.Generation);
             used += entry.Size;
         }
 

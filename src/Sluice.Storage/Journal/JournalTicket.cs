@@ -1,36 +1,30 @@
-using System.Globalization;
 using Sluice.Protocol;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
-using Sluice.Storage.Space;
 
 namespace Sluice.Storage.Journal;
 
 /// <summary>
-/// An empty file in a log's folder, with a random id in its name. <b>A journal entry counts only while its ticket exists, and a ticket
-/// exists only while its segment is active and does nothing but grow.</b> So no entry can undo a later change.
-/// <para>The log's writer revokes the ticket before it rolls, truncates, moves or closes the log. Compaction, repairs and retention change
-/// only rolled segments. The name ends in <c>.deleted</c>, so Apache Kafka and all releases of Sluice remove it when they open the log.
-/// </para>
+/// Lets an active segment use the journal. <b>A journal entry counts only until its ticket is revoked, and a ticket lasts only while its
+/// segment is active and does nothing but grow.</b> So no entry can undo a later change.
+/// <para>The log's writer revokes the ticket before it rolls, truncates, moves, renames or closes the log. Compaction, repairs and
+/// retention change only rolled segments. A ticket costs no I/O until it is revoked while the journal has entries with it.</para>
 /// </summary>
-internal sealed class JournalTicket(ulong id, string folder, LogSegment segment, bool mayBeOnOtherVolume)
+internal sealed class JournalTicket(LogState state, FlushJournal journal, ulong id)
 {
-    private const string Prefix = "sluice-journal-";
-    private const int HexDigits = 16;
+    private const string EpochStage = ".journal.tmp";
 
-    private volatile bool _isFileMissing;
+    private volatile bool _isSettled; // The log needs no entry any more, and its folder may have another name.
 
-    public ulong Id => id;
+    public JournalAddress Address { get; } = new(id, Path.GetFileName(state.Path), state.TopicId, state.Segments.Active.BaseOffset);
 
-    public LogSegment Segment => segment;
-
-    /// <inheritdoc cref="LogState.MayBeOnOtherVolume"/>
-    public bool MayBeOnOtherVolume => mayBeOnOtherVolume;
+    public LogSegment Segment { get; } = state.Segments.Active;
 
     /// <summary>
-    /// How much of the segment is durable, in its own file or in the journal. Null until a flush of the log has made the ticket durable,
-    /// and with it all that comes before the segment. Guarded by the log's lock.
+    /// How much of the segment is durable, in its own file or in the journal. Null while that is not known, or while something that comes
+    /// before the segment waits for a flush of the log. Guarded by the log's lock.
     /// </summary>
     public int? DurableBytes { get; private set; }
 
@@ -43,79 +37,70 @@ internal sealed class JournalTicket(ulong id, string folder, LogSegment segment,
     /// <summary>True if the journal may have the only durable copy of some records.</summary>
     public bool HasEntries => LastFile is { IsRetired: false };
 
-    private string Path => string.Create(CultureInfo.InvariantCulture, $"{folder}/{Prefix}{id:x16}{SegmentFiles.Deleted}");
-
-    /// <summary>Returns the ids of the tickets in a folder.</summary>
-    public static IEnumerable<ulong> List(IDisk disk, string folder)
-    {
-        foreach (DiskEntry file in disk.List(folder, Prefix))
-        {
-            if (file.Name.Length != Prefix.Length + HexDigits + SegmentFiles.Deleted.Length) continue;
-            string hex = file.Name.Substring(Prefix.Length, HexDigits);
-            if (ulong.TryParse(hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong found)) yield return found;
-        }
-    }
-
     /// <summary>
-    /// Writer: gives the active segment a ticket unless it has one, or makes its missing file again. The metadata log gets none, because it
-    /// is opened before the replay.
+    /// Writer, before an append: gives the active segment a ticket unless it has one. The metadata log gets none, because it is opened
+    /// before the replay.
     /// </summary>
     public static void Issue(LogState state, FlushJournal journal)
     {
-        if (state.Ticket is { _isFileMissing: false } || state.TopicId == Uuid.MetadataTopic || state.Directory.IsBelowReserve) return;
-        JournalTicket ticket = state.Ticket
-            ?? new JournalTicket(Math.Max(1, state.Directory.Random.Next()), state.Path, state.Segments.Active, state.MayBeOnOtherVolume);
-        try
-        {
-            journal.Disk.Open(ticket.Path, DiskOpenMode.OpenOrCreate).Dispose();
-        }
-        catch (DiskException failure) when (failure.IsLackOfSpace || failure.Failure == DiskFailure.NotFound)
-        {
-            Revoke(state); // Without a ticket, the log flushes its own files.
-            return;
-        }
-
-        state.Directory.Space.OnWritten(DirectorySpace.BytesOfFile);
+        if (state.Ticket is not null || state.TopicId == Uuid.MetadataTopic) return;
+        var ticket = new JournalTicket(state, journal, state.Directory.Random.Next());
         using var held = state.Lock.EnterScope();
-        state.DirectoryIsDirty |= ticket._isFileMissing;
-        ticket._isFileMissing = false;
+        long baseOffset = ticket.Segment.BaseOffset;
+        bool followsFlushedSegments = state.IndexedEnd >= baseOffset && state.FlushedSnapshot == (baseOffset, state.Version);
+        if (state.RecoveryPoint == state.LogEndOffset && (baseOffset == 0 || followsFlushedSegments))
+            ticket.OnDurable(ticket.Segment.SizeBytes);
         state.Ticket = ticket;
     }
 
     /// <summary>Writer: makes the log independent of the journal, and voids its entries. Throws <see cref="DiskException"/>.</summary>
-    public static void Revoke(LogState state)
+    /// <param name="state">The log.</param>
+    /// <param name="isDeleted">True if the records are not needed any more. The caller then flushes the log directory.</param>
+    public static void Revoke(LogState state, bool isDeleted = false)
     {
         if (state.Ticket is not { } ticket) return;
         using (state.Lock.EnterScope()) state.Ticket = null;
 
         // From here on, no flush takes the ticket. One that has taken it before has set its last file.
-        bool hasEntries = ticket.HasEntries;
-        try
-        {
-            if (hasEntries) ticket.Segment.Log.FlushIfExists();
-            state.Directory.Disk.DeleteFile(ticket.Path);
-            if (hasEntries) state.Directory.Disk.SyncDirectory(state.Path);
-        }
-        catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
-        {
-            // Somebody has deleted the folder, and the ticket with it.
-        }
-        catch (DiskException failure)
-        {
-            state.Directory.TakeOffline(failure); // The ticket may still count, so the log must not change any more.
-            throw;
-        }
-    }
-
-    /// <summary>
-    /// Any lane: notices if somebody has deleted the file, as operators do with <c>*.deleted</c> to free space. Otherwise no entry would
-    /// count until the next roll, which may be days away.
-    /// </summary>
-    public void CheckFile(IDisk disk)
-    {
-        if (!disk.FileExists(Path)) _isFileMissing = true;
+        if (ticket.HasEntries) ticket.VoidEntries(isDeleted);
     }
 
     /// <summary>Under the log's lock: a flush has ended. Two flushes may end in either order.</summary>
     public void OnDurable(int bytes) => DurableBytes = Math.Max(DurableBytes ?? 0, bytes);
+
+    /// <summary>For the lane that retires journal files: returns the flush of all that the entries stand in for.</summary>
+    public FlushWork BeginRetirement() => BeginSettling(EpochStage);
+
+    /// <summary>Returns the same for another lane. Lanes that write the leader epochs at the same time need different stages.</summary>
+    public FlushWork BeginSettling(string epochStage)
+    {
+        using var held = state.Lock.EnterScope();
+        return LogFlush.BeginSettling(state, Segment, epochStage);
+    }
+
+    /// <summary>Runs such a flush, unless a revocation has done so. Throws <see cref="DiskException"/>.</summary>
+    public void Settle(FlushWork flush, bool isVolumeFlushed = false)
+    {
+        if (_isSettled) return;
+        flush.Run(isVolumeFlushed);
+        if (flush.Failure is { Failure: not DiskFailure.NotFound } failure) throw failure;
+        using var held = state.Lock.EnterScope();
+        if (!_isSettled) LogFlush.Complete(state, flush);
+    }
+
+    private void VoidEntries(bool isDeleted)
+    {
+        try
+        {
+            if (!isDeleted) Settle(BeginSettling(AtomicFile.StageSuffix));
+            _isSettled = true;
+            journal.WriteRevocation(this);
+            if (!isDeleted) state.Directory.Disk.SyncDirectory(state.Directory.Path);
+        }
+        catch (DiskException failure)
+        {
+            state.Directory.TakeOffline(failure); // The entries may still count, so the log must not change any more.
+            throw;
+        }
+    }
 }

@@ -1,21 +1,35 @@
 using Sluice.Base;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Storage.Journal;
 
-/// <summary>The last few bytes of an active segment, when they are all that a flush of its log has to make durable.</summary>
+/// <summary>The last few batches of an active segment, when one journal entry can stand in for a flush of their log.</summary>
 internal readonly record struct LogTail(JournalTicket Ticket, int Position, int Length, long EndOffset, long Version)
 {
+    /// <inheritdoc cref="JournalEntry.Epoch"/>
+    public EpochEntry Epoch { get; init; } = JournalEntry.NoEpoch;
+
+    /// <inheritdoc cref="JournalEntry.IsFolderNew"/>
+    public bool IsFolderNew { get; init; }
+
     /// <summary>Under the lock: returns null if the log must flush its own files.</summary>
     public static LogTail? Of(LogState state)
     {
         if (state.Ticket is not { DurableBytes: { } position } ticket) return null;
         Check.That(ticket.Segment == state.Segments.Active && position <= ticket.Segment.SizeBytes);
-        if (state.DirectoryIsDirty || state.Epochs.IsDirty || state.ResumePoints.IsDue) return null;
-        if (ticket.Segment.Health != SegmentHealth.Sound) return null; // Its file, or the ticket, may be gone.
+        if (ticket.Segment.Health != SegmentHealth.Sound) return null; // Its file may be gone.
         int length = ticket.Segment.SizeBytes - position;
-        return length > JournalEntry.MaxLength ? null : new LogTail(ticket, position, length, state.LogEndOffset, state.Version);
+        if (length > JournalEntry.MaxLength) return null;
+
+        EpochEntry epoch = state.Epochs.IsDirty && length > 0 ? FindLastEpoch(state) : JournalEntry.NoEpoch;
+        bool hasSeveralEpochs = epoch.StartOffset > state.RecoveryPoint;
+        if (hasSeveralEpochs) return null;
+        return new LogTail(ticket, position, length, state.LogEndOffset, state.Version)
+        {
+            Epoch = epoch, IsFolderNew = !state.IsFolderDurable,
+        };
     }
 
     /// <summary>Under the lock: the bytes are durable. They count as flushed, because a start replays the journal first.</summary>
@@ -24,5 +38,12 @@ internal readonly record struct LogTail(JournalTicket Ticket, int Position, int 
         if (Version != state.Version) return; // The offsets may belong to other records by now.
         Ticket.OnDurable(Position + Length);
         state.RecoveryPoint = Math.Max(state.RecoveryPoint, EndOffset);
+    }
+
+    private static EpochEntry FindLastEpoch(LogState state)
+    {
+        ReadOnlySpan<EpochEntry> epochs = state.Epochs.Entries;
+        while (epochs is [.., var last] && last.StartOffset >= state.LogEndOffset) epochs = epochs[..^1];
+        return epochs is [.., var withRecords] ? withRecords : JournalEntry.NoEpoch;
     }
 }

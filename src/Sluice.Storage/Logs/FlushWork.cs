@@ -55,21 +55,31 @@ public sealed class FlushWork
     internal void Add(string path) => _files.Add(path);
 
     /// <summary>Adds the leader epochs, as they are when the flush has come to them.</summary>
-    internal void AddEpochs() => _epochFile = new LeaderEpochCheckpointFile(_disk, _state.EpochFile.Path) { Stage = EpochStage };
+    internal void AddEpochs(string stage = EpochStage) =>
+        _epochFile = new LeaderEpochCheckpointFile(_disk, _state.EpochFile.Path) { Stage = stage };
 
     internal void AddDirectory(string path) => _directory = path;
 
     /// <summary>
     /// Flushes; blocks for as long as the disk takes. A failure is kept for <see cref="PartitionLog.CompleteFlush"/>, never retried.
     /// </summary>
-    public void Run()
+    public void Run() => Run(isVolumeFlushed: false);
+
+    /// <summary>The same. Most of it is done already if <see cref="LogDirectory.TryFlushAll"/> has succeeded since it began.</summary>
+    internal void Run(bool isVolumeFlushed)
     {
         try
         {
-            foreach (LeasedFile log in _logs) log.FlushIfExists();
-            foreach (string path in _files) FlushFile(path);
+            bool areFilesFlushed = isVolumeFlushed && !_state.MayBeOnOtherVolume;
+            foreach (LeasedFile log in _logs)
+            {
+                if (areFilesFlushed) log.ThrowIfFlushFailed();
+                else log.FlushIfExists();
+            }
+
+            if (!areFilesFlushed) _files.ForEach(FlushFile);
             if (_epochFile is not null) _state.SaveEpochs(_epochFile);
-            if (_directory is not null) SyncNames(_directory);
+            if (_directory is not null && !areFilesFlushed) SyncNames(_directory);
             IsDone = true;
         }
         catch (DiskException e)

@@ -183,7 +183,7 @@ internal sealed class LogAppender(LogState state)
         }
 
         state.Directory.Space.OnWritten(_groupBytes);
-        if (state.Ticket is { HasEntries: true } ticket)
+        if (state is { Settings.FlushBeforeAck: true, Ticket: { } ticket })
             state.Directory.Journal!.Recent.Add(ticket, segment.SizeBytes, _slices.AsSpan(0, _sliceCount), _groupBytes);
         Publish(segment, group, nowMs);
         if (segment.Aborted.Entries is { Count: > 0, IsSaved: false }) segment.Aborted.Entries.Save();

@@ -8,6 +8,7 @@ internal static class LogClose
 {
     public static PendingDeletion RenameForDeletion(LogState state, long delayMs)
     {
+        JournalTicket.Revoke(state, isDeleted: true);
         state.Origin = null; // The old folder of a move no longer has to wait for the metadata.
         OnRenamed(state, state.Directory.RenameToDeleted(state.Path, state.Partition));
         return new PendingDeletion(state.Path, IsDirectory: true, delayMs);

@@ -61,7 +61,8 @@ public sealed class LogClosing
     /// <summary>The first step: writes the files. Returns null if there is nothing to flush.</summary>
     internal static LogClosing? Begin(LogState state)
     {
-        JournalTicket.Revoke(state);
+        // When the node stops, the entries stay valid until all logs are closed, so that these can share their flushes.
+        if (state.Directory.Journal is not { IsClosed: true }) JournalTicket.Revoke(state);
         if (state.AsOpened?.IsStillSo(state) == true) return null;
         state.Segments.Active.Finish();
 

@@ -7,6 +7,7 @@ using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Journal;
 using Sluice.Storage.Producers;
+using Sluice.Storage.Recovery;
 using Sluice.Storage.Segments;
 using Sluice.Storage.Space;
 
@@ -269,8 +270,13 @@ public sealed partial class LogDirectory : IDisposable
     /// For tools that read the folder of a partition without a node: returns true if a power cut may have left some of its records only in
     /// the journal of the log directory. Throws <see cref="DiskException"/>.
     /// </summary>
-    public static bool MayNeedJournal(IDisk disk, string path, string folder) =>
-        JournalTicket.List(disk, folder).Any() && JournalFile.List(disk, path).Length > 0 && !new BootFile(disk, path).IsCurrent();
+    public static bool MayNeedJournal(IDisk disk, string path, string folder)
+    {
+        if (new BootFile(disk, path).IsCurrent()) return false;
+        using var journal = new JournalContents(disk, path);
+        journal.Read(static _ => true, () => [folder]);
+        return journal.Entries.Keys.Any(one => one.Folder == System.IO.Path.GetFileName(folder) && !journal.IsRevoked(one.Ticket));
+    }
 
     /// <summary>Lets the logs share their flushes. Nothing is written before a log is appended to.</summary>
     internal FlushJournal StartJournal() => Journal = new FlushJournal(this, _plainDisk);

@@ -18,7 +18,7 @@ internal static class LogFlush
         if (state.TopicIdIsUnsynced) work.Add(state.TopicIdPath);
         state.TopicIdIsUnsynced = false;
         if (state.Ticket is { } ticket && ticket.Segment.BaseOffset < upTo) work.Ticketed = (ticket, ticket.Segment.SizeBytes);
-        if (state.DirectoryIsDirty || work.Ticketed is { Ticket.DurableBytes: null }) work.AddDirectory(state.Path);
+        if (state.DirectoryIsDirty) work.AddDirectory(state.Path);
         state.DirectoryIsDirty = false;
         if (state.Epochs.IsDirty) work.AddEpochs();
         return work;
@@ -28,12 +28,15 @@ internal static class LogFlush
     /// Returns the work that makes the replica's folder and its topic id durable, or null if that is not necessary. A flush of records may
     /// run at the same time. It must not rely on this work, so it includes the same files again.
     /// </summary>
-    public static FlushWork? BeginFolder(LogState state)
+    public static FlushWork? BeginFolder(LogState state) =>
+        state.IsFolderDurable || state.Directory.IsOffline ? null : BeginWithFolder(state);
+
+    /// <summary>Returns the work that makes all durable for which the journal's entries of a segment stand in.</summary>
+    public static FlushWork BeginSettling(LogState state, LogSegment segment, string epochStage)
     {
-        if (state.IsFolderDurable || state.Directory.IsOffline) return null;
-        var work = new FlushWork(state, state.RecoveryPoint) { IndexedEnd = state.IndexedEnd };
-        work.Add(state.TopicIdPath);
-        work.AddDirectory(state.Path);
+        FlushWork work = BeginWithFolder(state);
+        work.Add(segment.Log);
+        if (state.Epochs.IsDirty) work.AddEpochs(epochStage);
         return work;
     }
 
@@ -54,6 +57,15 @@ internal static class LogFlush
         state.IndexedEnd = Math.Max(state.IndexedEnd, done.IndexedEnd);
         if (done.LastBaseOffset is { } baseOffset) state.FlushedSnapshot = (baseOffset, done.Version);
         if (done.Ticketed is var (ticket, bytes)) ticket.OnDurable(bytes);
+    }
+
+    private static FlushWork BeginWithFolder(LogState state)
+    {
+        var work = new FlushWork(state, state.RecoveryPoint) { IndexedEnd = state.IndexedEnd };
+        if (state.IsFolderDurable) return work;
+        work.Add(state.TopicIdPath);
+        work.AddDirectory(state.Path);
+        return work;
     }
 
     private static void Add(FlushWork work, LogState state, int index)

@@ -83,8 +83,13 @@ public sealed partial class PartitionLog : IDisposable
     /// <summary>Everything below is committed.</summary>
     public long HighWatermark => _state.HighWatermark;
 
-    /// <summary>What the high watermark's checkpoint may say; null while a power loss may still take the whole replica.</summary>
-    public long? HighWatermarkToNote => _state.IsFolderDurable ? _state.HighWatermark : null;
+    /// <summary>
+    /// What the high watermark's checkpoint may say; null while a power loss may still take the whole replica. If acknowledgements wait for
+    /// the disk, a start takes it for proof of a flush, and a follower may learn of a commit before its own flush has ended.
+    /// </summary>
+    public long? HighWatermarkToNote => !_state.IsFolderDurable ? null
+        : _state.Settings.FlushBeforeAck ? Math.Min(_state.HighWatermark, _state.RecoveryPoint)
+        : _state.HighWatermark;
 
     /// <summary>Everything below is committed and belongs to no open transaction.</summary>
     public long LastStableOffset => _state.LastStableOffset;
@@ -242,7 +247,7 @@ public sealed partial class PartitionLog : IDisposable
     public int EpochAt(long offset) => _state.Epochs.EpochAt(offset);
 
     /// <summary>
-    /// Writer, under the lock: a leader epoch begins. The checkpoint follows with the next flush, before the recovery point moves past it.
+    /// Writer, under the lock: a leader epoch begins. The checkpoint or the journal has it before the recovery point moves past it.
     /// </summary>
     public void AssignEpoch(int epoch, long startOffset) => _state.Epochs.Assign(epoch, startOffset);
 

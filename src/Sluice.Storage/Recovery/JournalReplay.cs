@@ -1,181 +1,167 @@
+using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
-using Sluice.Storage.Segments;
-using Sluice.Storage.Space;
 using static Sluice.Storage.Recovery.RecoveryRules;
 
 namespace Sluice.Storage.Recovery;
 
 /// <summary>
-/// Carries out the rules for the journal that a crash has left in a log directory, whatever the settings are now. It runs before anything
-/// looks at the logs, and leaves them as if each had flushed its own file. May be repeated after a crash at any point.
-/// <para>Bytes are written even if the segment seems to have them, because after a failed flush only the page cache may.</para>
+/// Replays the journal that a crash has left in a log directory, whatever the settings are now. It runs before anything looks at the logs,
+/// and leaves them as if each had flushed its own files. May be repeated after a crash at any point.
 /// </summary>
 internal sealed class JournalReplay(LogDirectory directory)
 {
-    private const int MaxEntrySize = JournalEntry.HeaderSize + JournalEntry.MaxLength;
-
-    private readonly Dictionary<ulong, List<Target>> _byTicket = []; // a folder that somebody has copied has the same ticket
+    private readonly List<SegmentReplay> _segments = [];
+    private Dictionary<TopicPartition, long> _highWatermarks = [];
+    private HashSet<TopicPartition> _replicas = [];
 
     /// <summary>The bytes that were written to segments.</summary>
-    public long ReplayedBytes { get; private set; }
+    public long ReplayedBytes => _segments.Sum(static segment => segment.ReplayedBytes);
 
     /// <summary>The files with entries that were flushed, and can't be read any more.</summary>
-    public List<string> CorruptFiles { get; } = [];
+    public SortedSet<string> CorruptFiles { get; } = new(StringComparer.Ordinal);
 
-    private IEnumerable<Target> Targets => _byTicket.Values.SelectMany(static targets => targets);
+    /// <summary>The folders that are out of reach. Their entries stay for a later start.</summary>
+    public SortedSet<string> AwaitedFolders { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// How far the replayed logs are flushed. A recovery must know that, or it takes corruption for a torn end, and removes all after it.
+    /// </summary>
+    public Dictionary<TopicPartition, long> RecoveryPoints { get; } = [];
 
     /// <summary>Throws <see cref="DiskException"/>, and then leaves the journal for the next start.</summary>
     public void Run()
     {
-        string[] paths = JournalFile.List(directory.Disk, directory.Path);
-        if (paths.Length == 0) return;
-        foreach (string folder in directory.ListPartitions().Select(static entry => entry.Path)) AddTickets(folder);
-        CollectOldErrors();
+        using var journal = new JournalContents(directory.Disk, directory.Path);
+        if (journal.Files.Count == 0) return;
+        _highWatermarks = directory.HighWatermarks.ReadOrEmpty(out _);
+        Dictionary<TopicPartition, long> checkpointed = directory.RecoveryPoints.ReadOrEmpty(out CheckpointFormatException? problem);
+        _replicas = [.. _highWatermarks.Keys, .. checkpointed.Keys];
+
+        // A clean shutdown has flushed all logs that it could reach. What it has left besides comes from an earlier copy of the directory.
+        bool wasClean = directory.CleanShutdown.Exists;
+        journal.Read(
+            name => !wasClean || name.Kind == JournalFileKind.Postponed,
+            () => directory.ListPartitions().Select(static folder => folder.Path));
         try
         {
-            foreach (string path in paths) Replay(path);
-            FlushSegments();
+            Replay(journal);
+            Postpone(journal);
         }
         finally
         {
-            foreach (Target target in Targets) target.Log?.Dispose();
+            _segments.ForEach(static segment => segment.Dispose());
         }
 
-        foreach (string path in paths) directory.Disk.DeleteFile(path);
+        // A checkpoint with only some logs would say that the others have flushed nothing.
+        if (problem is null && directory.RecoveryPoints.Exists) RaiseRecoveryPoints(checkpointed);
+
+        // The first format names no folders, so its files stay while any replica is out of reach.
+        bool keepsFirstFormat = journal.Sources.Exists(static source => source.Name.Kind == JournalFileKind.FirstFormat) && AwaitReplicas();
+        journal.Dispose();
+        JournalName.Delete(
+            directory.Disk, directory.Path, journal.Files.Where(file => !keepsFirstFormat || file.Name.Kind != JournalFileKind.FirstFormat));
+    }
+
+    private static TopicPartition? PartitionOf(SegmentReplay segment) =>
+        PartitionDirectoryName.TryParse(segment.Address.Folder, out PartitionDirectoryName name)
+        && name.Kind == PartitionDirectoryKind.Current ? name.Partition : null;
+
+    private void Replay(JournalContents journal)
+    {
+        byte[] buffer = new byte[journal.Entries.Count == 0 ? 0 : 2 * JournalEntry.MaxLength];
+        foreach ((JournalAddress address, List<StoredEntry> entries) in journal.Entries)
+            _segments.Add(new SegmentReplay(directory, address, entries, buffer));
+        Place[] places = [.. _segments.Select(segment => journal.IsRevoked(segment.Address.Ticket) ? Place.Revoked : FindPlace(segment))];
+        SegmentReplay[] reached = [.. _segments.Where((_, i) => places[i] == Place.Reached)];
+        if (reached.Length > 0) Prepare(journal, reached);
+
+        bool hasLostEntries = journal.Sources.Exists(static source => source.HasLostEntries);
+        foreach ((int i, SegmentReplay segment) in _segments.Index())
+        {
+            TopicPartition? partition = PartitionOf(segment);
+            segment.Run(places[i], partition is null ? 0 : _highWatermarks.GetValueOrDefault(partition.Value), hasLostEntries);
+            CorruptFiles.UnionWith(segment.CorruptFiles.Select(static source => source.Path));
+            if (partition is { } replica && segment.EndOffset > RecoveryPoints.GetValueOrDefault(replica))
+                RecoveryPoints[replica] = segment.EndOffset;
+        }
+
+        CorruptFiles.UnionWith(journal.Sources.Where(static source => source.HasLostEntries).Select(static source => source.Path));
+        if (reached.Length == 0) return;
+        bool isVolumeFlushed = directory.TryFlushAll(reached.Length);
+        foreach (SegmentReplay segment in reached) segment.Flush(isVolumeFlushed);
         directory.Disk.SyncDirectory(directory.Path);
     }
 
-    private void AddTickets(string folder)
+    /// <summary>The checkpoints keep a replica whose folder is missing, until the replica is deleted or copied again.</summary>
+    private Place FindPlace(SegmentReplay segment)
+    {
+        TopicPartition? partition = PartitionOf(segment);
+        Place place = segment.FindPlace(wasFolderFlushed: partition is not null && _highWatermarks.ContainsKey(partition.Value));
+        bool isReplica = partition is not null && _replicas.Contains(partition.Value);
+        bool hasFolder = directory.Disk.Find($"{directory.Path}/{segment.Address.Folder}") is not null;
+        return place == Place.OutOfReach && !isReplica && !hasFolder ? Place.Lost : place;
+    }
+
+    private void Prepare(JournalContents journal, SegmentReplay[] reached)
+    {
+        // Postponed entries may change a log after a clean shutdown, and then the logs need a recovery.
+        if (directory.CleanShutdown.Exists) directory.CleanShutdown.Delete();
+        foreach (JournalSource source in journal.Sources.Where(static source => source.Name.Kind == JournalFileKind.Entries))
+        {
+            using IDiskFile file = directory.Disk.Open(source.Path, DiskOpenMode.ReadWrite);
+            file.FreeReserved();
+        }
+
+        directory.TryFlushAll(reached.Length); // It collects no errors, but leaves nothing to write for the single flushes.
+        foreach (SegmentReplay segment in reached) segment.CollectOldError();
+    }
+
+    /// <summary>Copies the entries that must wait into a file of their own, so that the others are never replayed again.</summary>
+    private void Postpone(JournalContents journal)
+    {
+        StoredEntry[] entries = [.. _segments.SelectMany(static segment => segment.Postponed)
+            .DistinctBy(static entry => (entry.Header.Address, entry.Header.Position))];
+        if (entries.Length == 0) return;
+        var name = new JournalName(JournalFileKind.Postponed, directory.Random.Next());
+        byte[] content = new byte[entries.Sum(static entry => entry.Header.Size)];
+        Span<byte> rest = content;
+        foreach (StoredEntry entry in entries)
+        {
+            entry.Header.Write(rest, name.Id);
+            entry.Read(rest[entry.Header.BatchesAt..entry.Header.Size]);
+            rest = rest[entry.Header.Size..];
+            AwaitedFolders.Add($"{directory.Path}/{entry.Header.Address.Folder}");
+        }
+
+        AtomicFile.Write(directory.Disk, name.PathIn(directory.Path), content);
+        journal.Files.RemoveAll(file => file.Name == name);
+    }
+
+    private void RaiseRecoveryPoints(Dictionary<TopicPartition, long> checkpointed)
+    {
+        KeyValuePair<TopicPartition, long>[] higher = [.. RecoveryPoints.Where(one => one.Value > checkpointed.GetValueOrDefault(one.Key))];
+        foreach ((TopicPartition partition, long offset) in higher) checkpointed[partition] = offset;
+        if (higher.Length > 0) directory.RecoveryPoints.Write(checkpointed);
+    }
+
+    private bool AwaitReplicas()
+    {
+        AwaitedFolders.UnionWith(_replicas.Select(partition => $"{directory.Path}/{partition}").Where(IsOutOfReach));
+        return AwaitedFolders.Count > 0;
+    }
+
+    private bool IsOutOfReach(string folder)
     {
         try
         {
-            foreach (ulong ticket in JournalTicket.List(directory.Disk, folder))
-            {
-                _byTicket.TryAdd(ticket, []);
-                _byTicket[ticket].Add(new Target(folder));
-            }
+            return !directory.Disk.DirectoryExists(folder) || directory.Disk.List(folder, PartitionMetadataFile.Name).Count == 0;
         }
-        catch (DiskException failure) when (failure.Failure == DiskFailure.Denied && !IsCheckpointed(folder))
+        catch (DiskException failure) when (failure.Failure == DiskFailure.Denied)
         {
-            // It belongs to another user. For a replica, the journal must wait until its permissions are repaired.
+            return true;
         }
-    }
-
-    private bool IsCheckpointed(string folder) =>
-        directory.HighWatermarks.ReadOrEmpty(out _).Keys.Any(partition => folder == $"{directory.Path}/{partition}");
-
-    /// <summary>
-    /// Linux keeps a write error for each file until somebody flushes that file, also after its process has ended. Each would end one
-    /// start. They can be dropped before anything is written: all that was acknowledged and not flushed is written again from the journal,
-    /// and if the disk still fails, so does the flush after that.
-    /// </summary>
-    private void CollectOldErrors()
-    {
-        string[] folders = [.. Targets.Select(static target => target.Folder).Distinct()];
-        directory.TryFlushAll(folders.Length); // It collects no errors, but leaves nothing to write for the single flushes.
-        foreach (string folder in folders)
-        {
-            string? active = directory.Disk.ListBriefly(folder, static _ => false).Select(static file => file.Name)
-                .Where(static name => SegmentFiles.TryParse(name, SegmentFiles.Log, out _)).Max(StringComparer.Ordinal);
-            if (active is null) continue;
-            try
-            {
-                using IDiskFile file = directory.Disk.Open($"{folder}/{active}", DiskOpenMode.ReadWrite);
-                file.Flush();
-            }
-            catch (DiskException)
-            {
-                // This is the old error. Whoever needs the file next meets any that lasts.
-            }
-        }
-    }
-
-    private void Replay(string path)
-    {
-        using IDiskFile file = directory.Disk.Open(path, DiskOpenMode.Read);
-        byte[] buffer = new byte[Math.Min(file.Length, 4 * MaxEntrySize)];
-        Span<byte> rest = [];
-        long? badFrom = null;
-        for (long position = 0, length = file.Length; ;)
-        {
-            if (rest.Length < MaxEntrySize && position + rest.Length < length)
-            {
-                rest.CopyTo(buffer);
-                rest = buffer.AsSpan(0, rest.Length + file.ReadAt(position + rest.Length, buffer.AsSpan(rest.Length)));
-            }
-            if (rest.Length < JournalEntry.HeaderSize) return;
-
-            // After bad bytes, an entry may begin anywhere. A record can look like one, but its producer can't know a ticket.
-            var entry = JournalEntry.Read(rest);
-            bool isEntry = (badFrom is null || _byTicket.ContainsKey(entry.Ticket)) && entry.IsIntact(rest);
-            if (isEntry) Apply(entry, rest[JournalEntry.HeaderSize..entry.Size]);
-            else badFrom ??= position;
-            if (isEntry && badFrom is not null) OnBadBytes(path, wereFlushed: entry.FlushedBytes > badFrom);
-
-            int step = isEntry ? entry.Size : 1;
-            position += step;
-            rest = rest[step..];
-        }
-    }
-
-    private void OnBadBytes(string path, bool wereFlushed)
-    {
-        RecoveryAction action = Decide(JournalRules, (wereFlushed ? Copy.Corrupt : Copy.Torn, Place.NoTicket));
-        if (action == RecoveryAction.Warn && !CorruptFiles.Contains(path)) CorruptFiles.Add(path);
-    }
-
-    private void Apply(in JournalEntry entry, ReadOnlySpan<byte> bytes)
-    {
-        if (!_byTicket.TryGetValue(entry.Ticket, out List<Target>? targets)) Apply(entry, bytes, target: null);
-        else foreach (Target target in targets) Apply(entry, bytes, target);
-    }
-
-    private void Apply(in JournalEntry entry, ReadOnlySpan<byte> bytes, Target? target)
-    {
-        if (Decide(JournalRules, (Copy.Intact, DescribePlace(entry, target))) != RecoveryAction.Rewrite) return;
-        using FileLease lease = target!.Log!.Acquire();
-        new RoomMakingFile(lease.File, directory.Space).WriteAt(entry.Position, bytes);
-        target.Length = Math.Max(target.Length, (long)entry.Position + bytes.Length);
-        ReplayedBytes += bytes.Length;
-    }
-
-    private Place DescribePlace(in JournalEntry entry, Target? target)
-    {
-        if (target is null) return Place.NoTicket;
-        if (target.Log is null)
-        {
-            string name = SegmentFiles.Name(entry.BaseOffset, SegmentFiles.Log);
-            if (!directory.Disk.FileExists($"{target.Folder}/{name}")) return Place.NoSegment;
-            target.Log = directory.Files.Use($"{target.Folder}/{name}", directory);
-            target.IsOnVolume = directory.Holds(directory.Disk.ListBriefly(target.Folder, other => other == name));
-            using FileLease lease = target.Log.Acquire();
-            target.Length = lease.File.Length;
-        }
-
-        return entry.Position <= target.Length ? Place.Reached : Place.AfterGap;
-    }
-
-    private void FlushSegments()
-    {
-        Target[] written = [.. Targets.Where(static target => target.Log is not null)];
-        bool isVolumeFlushed = directory.TryFlushAll(written.Length);
-        foreach (Target target in written)
-        {
-            if (!isVolumeFlushed || !target.IsOnVolume) target.Log!.Flush();
-        }
-    }
-
-    /// <summary>A folder with a ticket, and from its first entry on, the log file of that ticket.</summary>
-    private sealed class Target(string folder)
-    {
-        public string Folder => folder;
-
-        public LeasedFile? Log { get; set; }
-
-        public long Length { get; set; }
-
-        public bool IsOnVolume { get; set; }
     }
 }

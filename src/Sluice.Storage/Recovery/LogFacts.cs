@@ -34,6 +34,10 @@ internal sealed class LogFacts
         // Unflushed records that would be fetched count as flushed, so that the scan keeps the records after them.
         if (DecideStart(firstBase: long.MaxValue, hasEpochs: true) == RecoveryAction.Fetch)
             RecoveryPoint = Math.Max(RecoveryPoint, FindEndOfLostStart());
+
+        // Other replicas bring back what a recovery removes. An only replica must keep it, and never use its offsets again.
+        bool isCommitFlushed = state.Settings.FlushBeforeAck && Replicas == Replicas.Only && !IsClean;
+        FlushedEnd = isCommitFlushed ? Math.Max(RecoveryPoint, opening.HighWatermark) : RecoveryPoint;
     }
 
     public LogOpenState Opening { get; }
@@ -63,6 +67,9 @@ internal sealed class LogFacts
 
     /// <summary>It may be later than the checkpoint's. After a clean shutdown it also says where the log ends, unless it is 0.</summary>
     public long RecoveryPoint { get; }
+
+    /// <summary>The records below this offset count as flushed. Past the recovery point, that says nothing about their indexes.</summary>
+    public long FlushedEnd { get; }
 
     public bool IsClean => Shutdown is Shutdown.Clean or Shutdown.CleanUnlisted;
 

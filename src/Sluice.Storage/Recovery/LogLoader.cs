@@ -48,6 +48,11 @@ internal sealed class LogLoader(LogState state, LogOpenState opening, long nowMs
         state.MayHaveRemovedFiles |= !facts.IsClean;
         if (state.MayHaveRemovedFiles) state.RemovedBelow = facts.LogStartOffset;
 
+        // A flush within the active segment has covered its snapshot, and so has a clean shutdown.
+        long activeBase = state.Segments.Active.BaseOffset;
+        bool isSnapshotFlushed = facts.RecoveryPoint > activeBase || (facts.IsClean && facts.RecoveryPoint == activeBase);
+        if (isSnapshotFlushed && !(recovery.ScannedFrom < activeBase)) state.FlushedSnapshot = (activeBase, state.Version);
+
         // The last run may have ended without a flush of an empty log.
         if (state.LogEndOffset == 0) (state.IsFolderDurable, state.DirectoryIsDirty, state.TopicIdIsUnsynced) = (false, true, true);
     }
@@ -80,7 +85,8 @@ internal sealed class LogLoader(LogState state, LogOpenState opening, long nowMs
             state.TopicId = Uuid.Zero; // the cluster's metadata has the id, too
         }
 
-        if (!state.TopicId.IsZero && opening is { FlushesRecovered: true, CleanShutdown: false }) file.FlushAgain();
+        bool mayHaveFailedFlush = opening is { FlushesRecovered: true, CleanShutdown: false, RecoveryPoint: 0 };
+        if (!state.TopicId.IsZero && mayHaveFailedFlush) file.WriteAgain();
         if (!state.TopicId.IsZero || opening.TopicId.IsZero) return;
         file.WriteUnsynced(opening.TopicId);
         (state.TopicId, state.DirectoryIsDirty, state.TopicIdIsUnsynced) = (opening.TopicId, true, true);

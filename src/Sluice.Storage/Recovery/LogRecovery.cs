@@ -17,7 +17,7 @@ internal sealed class LogRecovery(LogState state, LogFacts facts, long epochsEnd
     private const int SmallIndexEntries = 512;
     private readonly SegmentList _segments = state.Segments;
     private readonly bool _isRestored = facts.Origin == Origin.Restored;
-    private long _recoveryPoint = facts.RecoveryPoint;
+    private long _recoveryPoint = facts.FlushedEnd;
 
     /// <summary>The base offset of the segment from which the log was scanned to its end, if that was necessary.</summary>
     public long? ScannedFrom { get; private set; }
@@ -264,7 +264,7 @@ internal sealed class LogRecovery(LogState state, LogFacts facts, long epochsEnd
         bool mayBeCompacted = facts.Opening.DistrustsGaps ? nextBase <= state.CleanerOffset : scan.HasGaps || MayHaveGaps(nextBase);
 
         // A clean shutdown has flushed more than an outdated checkpoint says. A truncation would let appends follow the damaged bytes.
-        bool wasFlushed = scan.NextOffset < facts.RecoveryPoint || scan.EndsWithDamage;
+        bool wasFlushed = scan.NextOffset < facts.FlushedEnd || scan.EndsWithDamage;
         return Decide(ScanRules, (next, facts.Origin, scan.WasCut, wasFlushed, mayBeCompacted));
     }
 

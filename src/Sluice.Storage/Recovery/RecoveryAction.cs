@@ -9,7 +9,8 @@ internal enum RecoveryAction
     Scan, // read all batches from this segment on, as if they were appended again
     Resume, // the same, but only after the resume point of the segment
     Rewrite, // write the bytes of a journal entry to their segment
-    Warn,
+    Salvage, // the same with a warning, but intact batches of the segment stay
+    Postpone, // keep the entry for a later start
     Reindex,
     Truncate, // remove all later segments
     Delete,

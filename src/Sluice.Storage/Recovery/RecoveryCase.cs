@@ -3,7 +3,7 @@ namespace Sluice.Storage.Recovery;
 /// <summary>The names of the rows of <see cref="RecoveryRules"/>, table by table. <c>docs/internals/storage.md</c> explains each.</summary>
 internal enum RecoveryCase
 {
-    EntryTorn, EntryCorrupt, EntryRevoked, EntryAfterLoss, EntryValid,
+    EntryTorn, EntryRevoked, EntryOutdated, EntryOutOfReach, EntryAfterLoss, EntryCorrupt, EntryValid,
 
     SegmentDeleted, SegmentAsListed, ListedSegmentLost, ListedButNotFlushed, RetentionInterrupted, UnflushedSegmentGone, OrphanUnread,
     OrphanMerged, UnlistedSegmentLost,

@@ -22,19 +22,21 @@ internal static class RecoveryRules
     // Where the batches of a log file end, compared with an offset. Bad bytes come before it (Torn) or later (Corrupt).
     public enum Tail { Unread, Short, Exact, Beyond, Torn, Corrupt }
 
-    // An entry of the journal. Corrupt: it is unreadable, and a later entry shows that it was flushed. Torn: none does.
+    // The batches of a journal entry. Corrupt: their checksum is wrong, and they are known to have been flushed. Torn: they aren't.
     public enum Copy { Intact, Torn, Corrupt }
 
-    // Where its bytes belong. NoTicket: no folder has the ticket that it names. AfterGap: the log file ends before them.
-    public enum Place { NoTicket, NoSegment, AfterGap, Reached }
+    // Where they belong. Changed: it is not the segment any more that they were written for. Lost: it is gone, or ends before them.
+    public enum Place { Revoked, Changed, OutOfReach, Lost, Reached }
 
     /// <summary>For each entry of the directory's journal, before any log is opened. The other tables judge what stays missing.</summary>
     public static readonly Row<(Copy Copy, Place Place)>[] JournalRules =
     [
         new(EntryTorn, Keep, f => f is (Copy.Torn, _)),
-        new(EntryCorrupt, Warn, f => f is (Copy.Corrupt, _)),
-        new(EntryRevoked, Keep, f => f is (Copy.Intact, Place.NoTicket)),
-        new(EntryAfterLoss, Keep, f => f is (Copy.Intact, Place.NoSegment or Place.AfterGap)),
+        new(EntryRevoked, Keep, f => f is (not Copy.Torn, Place.Revoked)),
+        new(EntryOutdated, Keep, f => f is (not Copy.Torn, Place.Changed)),
+        new(EntryOutOfReach, Postpone, f => f is (not Copy.Torn, Place.OutOfReach)),
+        new(EntryAfterLoss, Keep, f => f is (not Copy.Torn, Place.Lost)),
+        new(EntryCorrupt, Salvage, f => f is (Copy.Corrupt, Place.Reached)),
         new(EntryValid, Rewrite, f => f is (Copy.Intact, Place.Reached)),
     ];
 

@@ -27,6 +27,7 @@ public sealed class DirectorySpace
     private readonly Ballast _ballast;
     private readonly bool _countsFiles;
     private long _bytesToMeasurement;
+    private long _bytesAboveReserve = long.MaxValue;
     private long _usableAtFailure = NoFailure; // if a write has found no space although the disk shows enough, as with a quota
     private Instant _retryAt = Instant.Never;
     private volatile bool _isBelowReserve;
@@ -48,6 +49,9 @@ public sealed class DirectorySpace
 
     /// <summary>True if next to nothing was free at the last measurement. What can wait should not take the ballast then.</summary>
     public bool IsUsedUp => _isUsedUp;
+
+    /// <summary>What records could still take at the last measurement.</summary>
+    internal long BytesAboveReserve => Volatile.Read(ref _bytesAboveReserve);
 
     /// <summary>True if less than half of the reserve was free at the last measurement.</summary>
     internal bool IsShort => _isShort;
@@ -207,6 +211,7 @@ public sealed class DirectorySpace
         long filesLeft = Math.Min(space.FreeFiles - _rules.FilesOf(space), int.MaxValue);
         long bytesLeft = Math.Min(space.UsableBytes - reserveBytes, filesLeft * BytesOfFile);
         if (bytesLeft < 0) _isBelowReserve = true;
+        Volatile.Write(ref _bytesAboveReserve, bytesLeft);
         _isScarce = space.IsScarce;
         _isShort = !_rules.HasQuarters(space, 2);
         _isUsedUp = space.UsableBytes < FewBytes || space.FreeFiles == 0;

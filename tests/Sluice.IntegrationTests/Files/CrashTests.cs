@@ -127,7 +127,6 @@ public sealed class CrashTests : IDisposable
 
     private IEnumerable<string> Leftovers() => Directory
         .EnumerateFileSystemEntries(_directory["data"], "*", SearchOption.AllDirectories)
-        .Where(p => !Path.GetFileName(p).StartsWith("sluice-journal-", StringComparison.Ordinal)) // a ticket stays until the stop
         .Where(p => p.EndsWith("-delete", StringComparison.Ordinal) || p.EndsWith(".deleted", StringComparison.Ordinal)
             || (p.EndsWith("-stray", StringComparison.Ordinal) && !_churn.Deleted.Contains(Path.GetFileName(p).Split("-0.")[0])));
 

@@ -15,8 +15,8 @@ internal static class FilesPage
 
             While Sluice is writing, replacing or deleting a file, the file's name may have one of these temporary suffixes:
             {List(DataFiles.StageSuffixes)}.
-            **Don't delete a file just because it has one of these suffixes.** Two files that Sluice needs have such a suffix permanently:
-            `replication-offset-checkpoint.tmp` and `sluice-journal-ID.deleted`.
+            **Don't delete a file just because it has one of these suffixes.** One file that Sluice needs has such a suffix permanently:
+            `replication-offset-checkpoint.tmp`.
             On Windows, Sluice also adds the prefix `{DataFiles.AsidePrefix}` to the name of a deleted or replaced file
             that is still being read.
             """);

@@ -87,7 +87,7 @@ internal sealed class ProcessFaults(ClusterWorld world, Prng random, LossGuard g
     private static bool HasJournal(SteppedMember one)
     {
         MemoryDisk image = one.Disk.CrashImage(CrashPolicies.LoseUnsynced); // it has none of the disk's faults
-        return one.LogDirs.Any(path => image.DirectoryExists(path) && JournalFile.List(image, path).Length > 0);
+        return one.LogDirs.Any(path => image.DirectoryExists(path) && JournalName.List(image, path).Count > 0);
     }
 
     public void Restart(SteppedMember one)

@@ -1,3 +1,4 @@
+using Sluice.Protocol;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Journal;
@@ -12,22 +13,24 @@ namespace Sluice.Tests.Storage.Journal;
 /// <summary>Each limit and each failure of a single step, alone.</summary>
 public sealed partial class JournalTests
 {
-    private string TicketPath => $"{_fixture.Path}/{_fixture.Disk.List(_fixture.Path, "sluice-journal-").Single().Name}";
-
     [Theory]
     [InlineData(1, 0, true)]
     [InlineData(0, 0, false)]
     [InlineData(1, -1, false)]
+    [InlineData(1, int.MaxValue, false)]
     [InlineData(JournalEntry.MaxLength, 0, true)]
     [InlineData(JournalEntry.MaxLength + 1, 0, false)]
-    public void An_entry_needs_a_possible_place_beside_its_checksum(int length, int position, bool isIntact)
+    public void An_entry_needs_a_possible_place_and_the_generation_of_its_file(int length, int position, bool isIntact)
     {
-        var entry = new JournalEntry(length, 1, 2, position, 3);
-        byte[] bytes = new byte[entry.Size];
+        var entry = new JournalEntry(new JournalAddress(1, "t-0", new Uuid(2, 3), 4), position, length, 5)
+        {
+            Epoch = new(6, 7), IsFolderNew = true, FlushedBytes = 8, Checksum = 9,
+        };
+        byte[] bytes = new byte[entry.BatchesAt];
 
-        entry.Write(bytes);
+        entry.Write(bytes, generation: 10);
 
-        Assert.Equal((entry, isIntact), (JournalEntry.Read(bytes), entry.IsIntact(bytes)));
+        Assert.Equal((isIntact ? entry : null, null), (JournalEntry.Read(bytes, 10), JournalEntry.Read(bytes, 11)));
     }
 
     [Theory]
@@ -43,7 +46,7 @@ public sealed partial class JournalTests
 
         _journal.Commit([tail]);
 
-        Assert.Single(JournalFile.List(Disk, _fixture.Root));
+        Assert.Single(Journals(Disk));
     }
 
     [Fact]
@@ -74,7 +77,7 @@ public sealed partial class JournalTests
     public void A_retirement_flushes_other_volumes_too_and_outlasts_a_power_cut(bool isOnOtherVolume, int ownFlushes)
     {
         JournalFile file = _journal.Seal();
-        file.Tickets[0] = new JournalTicket(1, _fixture.Path, file.Tickets[0].Segment, isOnOtherVolume);
+        Log.State.MayBeOnOtherVolume = isOnOtherVolume;
         var flushes = new NthOperationFault(DiskOperationKind.Flush, 0, default, SegmentFiles.Log);
         (Disk.Faults, Disk.MinFoldersToFlushAll) = (flushes, 1);
         Assert.Equal((true, false), (_journal.IsRetiring, _journal.HasOpenFile));
@@ -82,7 +85,7 @@ public sealed partial class JournalTests
         file.Retire();
 
         Assert.Equal((ownFlushes, false), (flushes.Seen, _journal.IsRetiring));
-        Assert.Empty(JournalFile.List(CutPower(), _fixture.Root));
+        Assert.Equal(("abc", 0), (Start(CutPower(), out JournalReplay replay), replay.ReplayedBytes));
     }
 
     [Fact]
@@ -97,86 +100,102 @@ public sealed partial class JournalTests
         Assert.Equal((false, true), (file.IsRetired, Disk.FileExists(JournalPath)));
     }
 
-    [Theory]
-    [InlineData(DiskFailure.Full)]
-    [InlineData(DiskFailure.NotFound)]
-    public void A_log_whose_ticket_cannot_be_made_again_flushes_alone(DiskFailure failure)
+    [Fact]
+    public void A_ticket_that_cannot_be_revoked_stops_its_directory()
     {
-        Disk.Faults = new NthOperationFault(DiskOperationKind.Open, 1, new(failure), SegmentFiles.Deleted);
-        JournalTicket.Issue(Log.State, _journal);
-        Assert.NotNull(Log.State.Ticket);
-        Disk.DeleteFile(TicketPath);
-        Log.State.Ticket.CheckFile(Disk);
+        Disk.Faults = new NthOperationFault(DiskOperationKind.Open, 1, new(DiskFailure.Io), ".revoked");
 
-        JournalTicket.Issue(Log.State, _journal);
+        Assert.Throws<DiskException>(() => JournalTicket.Revoke(Log.State));
 
-        Assert.Null(Log.State.Ticket);
-        Assert.Equal("abc", Start(CutPower()));
-    }
-
-    [Theory]
-    [InlineData(DiskFailure.Io, true)]
-    [InlineData(DiskFailure.NotFound, false)]
-    public void A_ticket_that_cannot_be_revoked_stops_its_directory(DiskFailure failure, bool stops)
-    {
-        Disk.Faults = new NthOperationFault(DiskOperationKind.Delete, 1, new(failure));
-
-        Exception? thrown = Record.Exception(() => JournalTicket.Revoke(Log.State));
-
-        Assert.Equal((stops, stops), (thrown is DiskException, _fixture.Directory.IsOffline));
-    }
-
-    [Theory]
-    [InlineData(DiskFailure.Denied, false, false)]
-    [InlineData(DiskFailure.Denied, true, true)]
-    [InlineData(DiskFailure.Io, false, true)]
-    public void The_journal_waits_for_a_folder_that_cannot_be_read_unless_that_is_foreign(DiskFailure failure, bool isReplica, bool waits)
-    {
-        using var started = new LogFixture(disk: CutPower());
-        started.Directory.HighWatermarks.Write(new Dictionary<TopicPartition, long> { [isReplica ? LogFixture.Name : new("u", 0)] = 1 });
-        started.Memory.Faults = new NthOperationFault(DiskOperationKind.List, 1, new(failure), started.Path);
-
-        Exception? thrown = Record.Exception(new JournalReplay(started.Directory).Run);
-
-        MemoryDisk later = started.Memory.CrashImage(CrashPolicies.LoseUnsynced);
-        Assert.Equal((waits, waits), (thrown is DiskException, JournalFile.List(later, started.Root).Length > 0));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Bad_bytes_are_reported_once_and_only_if_they_were_flushed(bool wereFlushed)
-    {
-        LogTail tail = Admit('d');
-        _journal.Commit([tail, tail]);
-        MemoryDisk disk = CutPower();
-        disk.FlipBit(JournalPath, (wereFlushed ? 1 : 2) * (JournalEntry.HeaderSize + BatchBytes), 0);
-
-        Assert.Equal(wereFlushed ? ("ab", 1) : ("abcd", 0), (Start(disk, out JournalReplay replay), replay.CorruptFiles.Count));
+        Assert.True(_fixture.Directory.IsOffline);
     }
 
     [Fact]
-    public void A_replay_passes_over_a_missing_segment_and_a_name_that_is_no_ticket()
+    public void A_revocation_stays_exactly_as_long_as_entries_with_its_ticket()
     {
-        MemoryDisk disk = CutPower();
-        disk.DeleteFile(SegmentFiles.Path(_fixture.Path, 0, SegmentFiles.Log));
-        disk.Open($"{_fixture.Path}/sluice-journal-1.deleted", DiskOpenMode.CreateNew).Dispose();
+        JournalFile first = _journal.Seal();
+        Share("d");
+        Log.TruncateTo(1, Now);
+        bool HasRevocationAfter(JournalFile file)
+        {
+            file.Retire();
+            _journal.DeleteNeedlessRevocations();
+            return JournalName.List(Disk, _fixture.Root).Exists(static one => one.Name.Kind == JournalFileKind.Revocation);
+        }
 
-        Assert.Equal(("", 0), (Start(disk, out JournalReplay replay), replay.ReplayedBytes));
+        Assert.True(HasRevocationAfter(first));
+        Assert.False(HasRevocationAfter(_journal.Seal()));
     }
 
     [Fact]
-    public void A_folder_that_somebody_has_copied_does_not_take_the_entries_from_the_original()
+    public void A_file_that_is_used_again_is_overwritten_and_its_old_entries_do_not_count()
     {
-        using var started = new LogFixture(disk: CutPower());
-        string copy = $"{started.Root}/a-0";
-        started.Disk.CreateDirectory(copy);
-        foreach (string name in started.Files()) started.WriteFile($"{copy}/{name}", started.ReadFile($"{started.Path}/{name}"));
+        _journal.Seal().Retire();
+        Log.TruncateTo(1, Now);
+        Share("x");
 
-        new JournalReplay(started.Directory).Run();
+        Assert.Equal(2 * JournalFile.SectorBytes, Disk.Find(JournalPath)!.Value.Length);
+        Assert.Equal("ax", Start(CutPower(), out JournalReplay replay));
+        Assert.Empty(replay.CorruptFiles);
+    }
 
-        byte[] whole = _fixture.File(0, SegmentFiles.Log);
-        Assert.All([copy, started.Path], folder => Assert.Equal(whole, started.ReadFile(SegmentFiles.Path(folder, 0, SegmentFiles.Log))));
+    [Fact]
+    public void A_power_cut_at_any_step_of_a_round_in_a_used_file_brings_no_old_entry_back()
+    {
+        Share("defghijklmnopqrstuvw");
+        _journal.Seal().Retire();
+        Log.TruncateTo(1, Now);
+        Share("B");
+        Share("C");
+        const string all = "aBCDEFGHIJKLMNOPQRSTUVW";
+
+        List<MemoryDisk> images = CutPowerAtEachStep(Disk, () => Share(all[3..]));
+
+        Assert.All(images, static image => Assert.StartsWith(Start(image), all, StringComparison.Ordinal));
+        Assert.Equal(all, Start(CutPower()));
+    }
+
+    [Fact]
+    public void A_retired_file_keeps_no_copies_from_the_use_before()
+    {
+        _journal.Seal().Retire();
+        Share("d");
+        _journal.Seal().Retire();
+
+        Assert.Equal(JournalFile.SectorBytes, Disk.Find(JournalPath)!.Value.Length);
+    }
+
+    [Fact]
+    public void A_spare_file_that_somebody_has_deleted_is_made_again()
+    {
+        _journal.Seal().Retire();
+        Disk.DeleteFile(JournalPath);
+        Disk.SyncAll();
+        Share("d");
+
+        Assert.Equal("abcd", Start(CutPower()));
+    }
+
+    [Fact]
+    public void The_journal_leaves_most_of_a_small_disk_to_the_records()
+    {
+        long before = Disk.UsedBytes;
+        Disk.CapacityBytes = before + (2 << 20);
+        _fixture.Directory.Space.Review(default);
+        void Fill()
+        {
+            for (Append(_fixture, 'd'); LogTail.Of(Log.State) is { } tail && _journal.TryAdmit(tail); Append(_fixture, 'd'))
+            {
+                _journal.Commit([tail]);
+                tail.Complete(Log.State);
+            }
+        }
+
+        Fill();
+        _journal.Seal();
+        Fill();
+
+        Assert.InRange(Disk.UsedBytes - before - Log.SizeBytes, 100 << 10, 1 << 20);
     }
 
     [Theory]
@@ -188,9 +207,6 @@ public sealed partial class JournalTests
         if (isBelow) _fixture.Directory.Space.TryMakeRoom(1, SpaceNeed.Records);
 
         Assert.Equal((isBelow, !isBelow), (_journal.IsFull, _journal.TryAdmit(tail)));
-        JournalTicket.Revoke(Log.State);
-        JournalTicket.Issue(Log.State, _journal);
-        Assert.Equal(isBelow, Log.State.Ticket is null);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Disks.Reopening;
@@ -8,7 +9,6 @@ using Sluice.Storage.Logs;
 using Sluice.Storage.Moves;
 using Sluice.Storage.Recovery;
 using Sluice.Storage.Segments;
-using Sluice.Storage.Space;
 using Sluice.Tests.Storage.Disks;
 using Sluice.Tests.Storage.Logs;
 using Xunit;
@@ -20,6 +20,7 @@ public sealed partial class JournalTests : IDisposable
 {
     private const long Now = LogFixture.Now;
     private static readonly int BatchBytes = new Batch().Bytes().Length;
+    private static readonly int HeaderBytes = JournalEntry.HeaderSize + $"{LogFixture.Name}".Length;
 
     private readonly LogFixture _fixture = new(LogFixture.Flushing);
     private readonly FlushJournal _journal;
@@ -29,15 +30,17 @@ public sealed partial class JournalTests : IDisposable
         Disk.SyncAll();
         _journal = _fixture.Directory.StartJournal();
         FlushAlone(_fixture, 'a');
-        Share('b');
-        Share('c');
+        Share("b");
+        Share("c");
     }
 
     private MemoryDisk Disk => _fixture.Memory;
 
     private PartitionLog Log => _fixture.Log;
 
-    private string JournalPath => JournalFile.List(Disk, _fixture.Root).Single();
+    private string JournalPath => Journals(Disk).Single();
+
+    private string SegmentPath => SegmentFiles.Path(_fixture.Path, 0, SegmentFiles.Log);
 
     public void Dispose() => _fixture.Dispose();
 
@@ -72,7 +75,7 @@ public sealed partial class JournalTests : IDisposable
         Assert.Equal("ab", Start(CutPower()));
 
         FlushAlone(_fixture, 'x');
-        Share('y');
+        Share("y");
         Assert.Equal("abxy", Start(CutPower()));
     }
 
@@ -122,28 +125,16 @@ public sealed partial class JournalTests : IDisposable
         Assert.Equal("x", Start(CutPower()));
     }
 
-    [Fact]
-    public void No_entry_counts_after_a_broker_that_knows_no_journal_has_opened_the_log()
-    {
-        MemoryDisk disk = CutPower();
-        using (var other = new LogFixture(disk: disk))
-        {
-            other.Recover();
-            FlushAlone(other, 'x');
-        }
-
-        Assert.Equal("ax", Start(disk.CrashImage(CrashPolicies.LoseUnsynced)));
-    }
-
     [Theory]
-    [InlineData("epoch")]
     [InlineData("segment")]
     [InlineData("large")]
-    public void A_log_flushes_alone_if_it_has_more_than_a_few_new_bytes(string news)
+    [InlineData("two epochs")]
+    public void A_log_flushes_alone_if_one_entry_cannot_stand_in_for_that(string news)
     {
         if (news == "segment") Log.Roll(Now);
+        if (news == "two epochs") Append(_fixture, 'd');
         var batch = new Batch { ValueSize = news == "large" ? JournalEntry.MaxLength : 1 };
-        Log.Append([batch.Append()], leaderEpoch: news == "epoch" ? 1 : 0, AppendOrigin.Client, Now);
+        Log.Append([batch.Append()], leaderEpoch: news == "two epochs" ? 1 : 0, AppendOrigin.Client, Now);
         Assert.Null(LogTail.Of(Log.State));
 
         Flush(Log);
@@ -171,7 +162,7 @@ public sealed partial class JournalTests : IDisposable
     {
         Disk.MinFoldersToFlushAll = minFoldersToFlushAll;
         JournalFile first = _journal.Seal();
-        Share('d');
+        Share("d");
         MemoryDisk crashed = CutPower();
 
         List<MemoryDisk> images = CutPowerAtEachStep(crashed, () => Start(crashed));
@@ -179,7 +170,7 @@ public sealed partial class JournalTests : IDisposable
         Assert.True(first.IsRetired);
         Assert.All(images, static image => Assert.Equal("abcd", Start(image)));
 
-        Share('e');
+        Share("e");
         Assert.All(CutPowerAtEachStep(Disk, () => Log.Roll(Now)), static image => Assert.Equal("abcde", Start(image)));
     }
 
@@ -211,7 +202,7 @@ public sealed partial class JournalTests : IDisposable
         {
             Log.Roll(Now);
             FlushAlone(_fixture, 'd');
-            Share('e');
+            Share("e");
         }
         Disk.Kill();
         Disk.Faults = new NthOperationFault(
@@ -228,38 +219,17 @@ public sealed partial class JournalTests : IDisposable
         Disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 2, new DiskFault(DiskFailure.Io), SegmentFiles.Log);
 
         Assert.Throws<DiskException>(() => Start(Disk));
-        Assert.Single(JournalFile.List(Disk, _fixture.Root));
+        Assert.Single(Journals(Disk));
     }
 
     [Fact]
     public void Without_room_for_the_journal_the_segments_are_flushed()
     {
         Disk.Faults = new NthOperationFault(DiskOperationKind.Write, 1, new DiskFault(DiskFailure.Full, DoneBytes: 40), JournalPath);
-        Share('d');
+        Share("d");
 
         Assert.True(_journal.IsFull);
         Assert.Equal("abcd", Start(CutPower()));
-    }
-
-    [Fact]
-    public void Making_room_on_a_full_disk_spares_the_ticket()
-    {
-        ExpendableFiles.Free(Disk, _fixture.Root, isEnough: static _ => false);
-        Disk.SyncDirectory(_fixture.Path);
-
-        Assert.Equal("abc", Start(CutPower()));
-    }
-
-    [Fact]
-    public void A_ticket_that_somebody_has_deleted_is_made_again_after_the_next_retirement()
-    {
-        Disk.DeleteFile($"{_fixture.Path}/{_fixture.Disk.List(_fixture.Path, "sluice-journal-").Single().Name}");
-        Disk.SyncDirectory(_fixture.Path);
-        _journal.Seal().Retire();
-        FlushAlone(_fixture, 'd');
-        Share('e');
-
-        Assert.Equal("abcde", Start(CutPower()));
     }
 
     [Fact]
@@ -278,44 +248,6 @@ public sealed partial class JournalTests : IDisposable
     }
 
     [Fact]
-    public void The_journal_takes_no_more_than_its_limit()
-    {
-        Disk.ResumeIntervalBytes = 1_000;
-        LogTail tail = Admit('d');
-        int admitted = 3 + Enumerable.Range(0, 1_000).Count(_ => _journal.TryAdmit(tail));
-
-        Assert.InRange(admitted * (JournalEntry.HeaderSize + BatchBytes), 8_000, 8_200);
-    }
-
-    [Fact]
-    public void A_torn_last_entry_is_ignored_without_a_warning()
-    {
-        for (int missing = 1; missing <= JournalEntry.HeaderSize + BatchBytes; missing += 7)
-        {
-            MemoryDisk disk = CutPower();
-            using (IDiskFile file = disk.Open(JournalPath, DiskOpenMode.ReadWrite)) file.Truncate(file.Length - missing);
-
-            Assert.Equal("ab", Start(disk, out JournalReplay replay));
-            Assert.Empty(replay.CorruptFiles);
-        }
-    }
-
-    [Fact]
-    public void A_corrupt_entry_is_reported_and_costs_only_the_entries_that_need_it()
-    {
-        for (int position = 0; position < JournalEntry.HeaderSize + BatchBytes; position += 3)
-        {
-            (MemoryDisk cut, MemoryDisk killed) = (CutPower(), Disk.CrashImage(CrashPolicies.KeepAll));
-            cut.FlipBit(JournalPath, position, bit: 7);
-            killed.FlipBit(JournalPath, position, bit: 0);
-
-            Assert.Equal(("a", 0), (Start(cut, out JournalReplay replay), replay.ReplayedBytes));
-            Assert.Equal([JournalPath], replay.CorruptFiles);
-            Assert.Equal(("abc", BatchBytes), (Start(killed, out replay), replay.ReplayedBytes));
-        }
-    }
-
-    [Fact]
     public void A_journal_that_is_longer_than_the_buffers_is_written_and_replayed_whole()
     {
         List<LogTail> tails = [];
@@ -328,7 +260,6 @@ public sealed partial class JournalTests : IDisposable
         _journal.Commit([.. tails]);
 
         using var started = new LogFixture(disk: CutPower());
-        Assert.Equal(Log.SizeBytes - BatchBytes + (14 * JournalEntry.HeaderSize), _fixture.ReadFile(JournalPath).Length);
         new JournalReplay(started.Directory).Run();
 
         Assert.True(_fixture.File(0, SegmentFiles.Log).SequenceEqual(started.File(0, SegmentFiles.Log)));
@@ -339,13 +270,13 @@ public sealed partial class JournalTests : IDisposable
     {
         LogTail tail = Admit('d');
         Assert.True(_journal.Recent.TryCopy(tail, new byte[tail.Length]));
-        var other = new JournalTicket(99, _fixture.Path, tail.Ticket.Segment, mayBeOnOtherVolume: false);
+        var other = new JournalTicket(Log.State, _journal, 99);
         BatchAppend filler = new Batch { ValueSize = 10_000 }.Append();
         for (int i = 0; i <= RecentAppends.RingBytes / 10_000; i++) _journal.Recent.Add(other, 0, [filler.Bytes], filler.Bytes.Length);
         _journal.Commit([tail]);
         tail.Complete(Log.State);
         Append(_fixture, 'e');
-        Share('f');
+        Share("f");
 
         Assert.Equal("abcdef", Start(CutPower()));
     }
@@ -361,8 +292,8 @@ public sealed partial class JournalTests : IDisposable
         using var real = new LogFixture(LogFixture.Flushing, disk: disk, root: folder.Path);
         FlushJournal journal = real.Directory.StartJournal();
         FlushAlone(real, 'a');
-        int overhead = JournalEntry.HeaderSize + new Batch { ValueSize = 1_000 }.Bytes().Length - 1_000;
-        foreach (int toBorder in (int[])[33, 32, 31, 0, -1])
+        int overhead = HeaderBytes + new Batch { ValueSize = 1_000 }.Bytes().Length - 1_000;
+        foreach (int toBorder in (int[])[9, 7, 1, 0, -1])
         {
             real.AppendOk(new Batch { ValueSize = IUncachedFile.BlockBytes - overhead - toBorder });
             LogTail tail = LogTail.Of(real.Log.State)!.Value;
@@ -371,8 +302,7 @@ public sealed partial class JournalTests : IDisposable
             tail.Complete(real.Log.State);
         }
         long admitted = journal.Seal().AdmittedBytes;
-        Assert.Equal(real.ReadFile(JournalFile.List(disk, real.Root).Single()).Length, admitted);
-        if (OperatingSystem.IsLinux() && !isPortable) Assert.Equal(9 * IUncachedFile.BlockBytes, admitted);
+        if (OperatingSystem.IsLinux() && !isPortable) Assert.Equal(6 * IUncachedFile.BlockBytes, admitted);
         real.Log.Dispose();
         byte[] whole = real.File(0, SegmentFiles.Log);
         real.WriteFile(SegmentFiles.Path(real.Path, 0, SegmentFiles.Log), whole[..BatchBytes]);
@@ -394,16 +324,28 @@ public sealed partial class JournalTests : IDisposable
         return [.. images, .. policies.Select(disk.CrashImage)];
     }
 
+    private static string[] Journals(MemoryDisk disk) =>
+        [.. JournalName.List(disk, "/data").Where(static file => file.Name.HasEntries).Select(static file => file.Path)];
+
     private static string Start(MemoryDisk disk) => Start(disk, out _);
 
     private static string Start(MemoryDisk disk, out JournalReplay replay)
     {
-        using var started = new LogFixture(disk: disk);
+        using LogFixture started = Open(disk, out replay);
+        Assert.Empty(JournalName.List(disk, started.Root));
+        return Read(started);
+    }
+
+    /// <summary>Replays the journal, and recovers the log as the only replica.</summary>
+    private static LogFixture Open(MemoryDisk disk, out JournalReplay replay, long highWatermark = 0)
+    {
+        var started = new LogFixture(LogFixture.Flushing, disk);
+        InventoryId.Establish(started.Directory);
         replay = new JournalReplay(started.Directory);
         replay.Run();
-        Assert.Empty(JournalFile.List(disk, started.Root));
-        started.Recover();
-        return Read(started);
+        long recoveryPoint = replay.RecoveryPoints.GetValueOrDefault(LogFixture.Name);
+        started.Open(clean: false, recoveryPoint, highWatermark: highWatermark, isOnlyReplica: true);
+        return started;
     }
 
     /// <summary>A batch ends with its value and the number of its headers.</summary>
@@ -429,14 +371,21 @@ public sealed partial class JournalTests : IDisposable
     private LogTail Admit(char value)
     {
         Append(_fixture, value);
+        return Admit();
+    }
+
+    private LogTail Admit()
+    {
         LogTail tail = LogTail.Of(Log.State)!.Value;
         Assert.True(_journal.TryAdmit(tail));
         return tail;
     }
 
-    private void Share(char value)
+    /// <summary>Appends a batch for each letter, and flushes them with one entry.</summary>
+    private void Share(string values)
     {
-        LogTail tail = Admit(value);
+        foreach (char value in values) Append(_fixture, value);
+        LogTail tail = Admit();
         _journal.Commit([tail]);
         tail.Complete(Log.State);
     }

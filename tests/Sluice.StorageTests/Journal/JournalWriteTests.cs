@@ -24,7 +24,12 @@ public sealed class JournalWriteTests : IDisposable
         FlushWork work = _fixture.Log.BeginFlush(1)!;
         work.Run();
         _fixture.Log.CompleteFlush(work);
-        _journal = new FlushJournal(_fixture.Directory, Stub.Of<IDisk>((call, _) => call == nameof(IDisk.Open) ? _file : null));
+        _journal = new FlushJournal(_fixture.Directory, Stub.Of<IDisk>((call, _) => call switch
+        {
+            nameof(IDisk.Open) => _file,
+            nameof(IDisk.SyncDirectory) => null,
+            _ => false,
+        }));
     }
 
     /// <summary>Linux would refuse other writes, and the ordinary ones that replace them would hide that.</summary>
@@ -39,6 +44,19 @@ public sealed class JournalWriteTests : IDisposable
         _journal.Commit(tails);
 
         Assert.Equal(Enumerable.Repeat((0L, 0, 0L), writes), _file.Remainders);
+    }
+
+    [Fact]
+    public void Most_rounds_of_a_new_file_overwrite_zeros_and_flush_only_data()
+    {
+        for (int i = 0; i < 1_000; i++)
+        {
+            LogTail tail = Admit(10);
+            _journal.Commit([tail]);
+            tail.Complete(_fixture.Log.State);
+        }
+
+        Assert.InRange(_file.DataFlushes, 950, 999);
     }
 
     [Fact]
@@ -61,7 +79,7 @@ public sealed class JournalWriteTests : IDisposable
     public void A_small_append_stays_in_memory_until_later_ones_have_filled_the_ring(int bytes, int earlier, int later, bool stays)
     {
         LogTail tail = Admit(10) with { Length = bytes };
-        var other = new JournalTicket(99, _fixture.Path, tail.Ticket.Segment, mayBeOnOtherVolume: false);
+        var other = new JournalTicket(_fixture.Log.State, _journal, 99);
         byte[] appended = [.. Enumerable.Range(1, bytes).Select(static i => (byte)i)], copy = new byte[bytes];
         NativeSlice[] filler = [Pin(copy)], slices = [Pin(appended.AsSpan(..100)), Pin(appended.AsSpan(100..))];
 
@@ -102,6 +120,8 @@ public sealed class JournalWriteTests : IDisposable
 
         public bool IsClosed { get; private set; }
 
+        public int DataFlushes { get; private set; }
+
         public int Descriptor => -1;
 
         public long Length => throw new NotSupportedException();
@@ -114,6 +134,8 @@ public sealed class JournalWriteTests : IDisposable
         }
 
         public void Flush() => Assert.False(IsClosed);
+
+        public void FlushData() => DataFlushes++;
 
         public void Dispose() => IsClosed = true;
 

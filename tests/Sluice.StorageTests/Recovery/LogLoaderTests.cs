@@ -110,7 +110,7 @@ public sealed class LogLoaderTests
     }
 
     [Theory]
-    [InlineData("killed 4", true, "Flush partition.metadata, Flush 4.log")]
+    [InlineData("killed 4", true, "Flush 4.log")]
     [InlineData("killed 4", false, "")]
     [InlineData("closed", true, "")]
     public void If_acknowledgements_wait_for_the_disk_what_a_crash_has_left_is_flushed(string steps, bool waits, string flushes)
@@ -121,6 +121,20 @@ public sealed class LogLoaderTests
         using var log = new StartedLog(stopped);
 
         Assert.Equal(flushes, string.Join(", ", log.Changes.All.Where(static one => one.StartsWith("Flush", StringComparison.Ordinal))));
+    }
+
+    /// <summary>After a failed flush, Linux takes the page for written.</summary>
+    [Theory]
+    [InlineData("killed 0", true)]
+    [InlineData("killed 4", false)]
+    public void A_topic_id_that_no_flush_is_known_to_have_covered_is_written_again_for_the_next(string steps, bool isWritten)
+    {
+        using var stopped = new StoppedLog(steps);
+        stopped.Opening = stopped.Opening with { FlushesRecovered = true };
+
+        using var log = new StartedLog(stopped);
+
+        Assert.Equal((isWritten, true), (log.Changes.All.Contains("Write partition.metadata"), log.State.TopicIdIsUnsynced));
     }
 
     [Theory]

@@ -13,11 +13,12 @@ public sealed class RecoveryRulesTests
     /// <summary>The table, the facts, the case and the action.</summary>
     private static readonly string[] Examples =
     [
-        "JournalRules: Torn, NoTicket: EntryTorn: Keep",
-        "JournalRules: Corrupt, NoTicket: EntryCorrupt: Warn",
-        "JournalRules: Intact, NoTicket: EntryRevoked: Keep",
-        "JournalRules: Intact, NoSegment: EntryAfterLoss: Keep",
-        "JournalRules: Intact, AfterGap: EntryAfterLoss: Keep",
+        "JournalRules: Torn, Reached: EntryTorn: Keep",
+        "JournalRules: Intact, Revoked: EntryRevoked: Keep",
+        "JournalRules: Intact, Changed: EntryOutdated: Keep",
+        "JournalRules: Corrupt, OutOfReach: EntryOutOfReach: Postpone",
+        "JournalRules: Intact, Lost: EntryAfterLoss: Keep",
+        "JournalRules: Corrupt, Reached: EntryCorrupt: Salvage",
         "JournalRules: Intact, Reached: EntryValid: Rewrite",
         "FileRules: Orphaned, Deleted, Unread: SegmentDeleted: Keep",
         "FileRules: AsListed, Flushed, Unread: SegmentAsListed: Keep",

@@ -13,8 +13,8 @@ namespace Sluice.Server.Replicas.Background;
 internal sealed class CheckpointWriter(IReadOnlyList<LogDirectory> directories)
 {
     /// <summary>
-    /// How many folders are flushed before one checkpoint. If thousands of new partitions get records at the same time, the checkpoints and
-    /// the flushes of records must not wait for all of them.
+    /// How many folders are flushed one by one before a checkpoint. If thousands of new partitions get records at the same time, the
+    /// checkpoints and the flushes of records must not wait for all of them.
     /// </summary>
     private const int MaxFolders = 200;
 
@@ -56,15 +56,20 @@ internal sealed class CheckpointWriter(IReadOnlyList<LogDirectory> directories)
     /// </summary>
     public static void FlushNewFolders(IEnumerable<PartitionLog> logs)
     {
-        int flushed = 0;
+        List<(PartitionLog Log, FlushWork Work)> flushes = [];
         foreach (PartitionLog log in logs)
         {
-            FlushWork? work;
-            using (log.Lock.EnterScope()) work = log.BeginFolderFlush();
-            if (work is null) continue;
-            work.Run();
-            using (log.Lock.EnterScope()) log.CompleteFlush(work);
-            if (++flushed == MaxFolders) return;
+            using var held = log.Lock.EnterScope();
+            if (log.BeginFolderFlush() is { } work) flushes.Add((log, work));
+        }
+        foreach (IGrouping<LogDirectory, (PartitionLog, FlushWork)> ofDirectory in flushes.GroupBy(static flush => flush.Work.Directory))
+        {
+            bool isVolumeFlushed = ofDirectory.Key.TryFlushAll(ofDirectory.Count());
+            foreach ((PartitionLog log, FlushWork work) in ofDirectory.Take(isVolumeFlushed ? int.MaxValue : MaxFolders))
+            {
+                work.Run(isVolumeFlushed);
+                using (log.Lock.EnterScope()) log.CompleteFlush(work);
+            }
         }
     }
 

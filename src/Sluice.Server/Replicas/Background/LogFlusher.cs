@@ -73,7 +73,7 @@ internal sealed class LogFlusher
 
     /// <summary>Calls <paramref name="onDrained"/> on some lane when the flushes that were requested so far have ended.</summary>
     /// <param name="flushers">Those of all directories.</param>
-    /// <param name="closesJournals">True if the journals must be retired too, because the logs will be closed.</param>
+    /// <param name="closesJournals">True if the journals take no more entries, because the logs will be closed.</param>
     /// <param name="onDrained">The callback.</param>
     public static void Drain(IEnumerable<LogFlusher> flushers, bool closesJournals, Action onDrained)
     {

@@ -29,11 +29,11 @@ internal sealed class SharedFlusher : ILaneWork
     private readonly ActionTimer _ageTimer;
     private readonly List<Partition> _taken = [];
     private readonly List<LogTail> _tails = []; // one for each of the taken partitions
+    private readonly List<Partition> _behind = []; // their inventories or resume points
     private readonly WakeList _wake = new();
     private List<Partition> _waiting = []; // guarded by the gate
     private List<Partition> _round = [];
     private bool _isFileOld;
-    private bool _isClosed;
 
     public SharedFlusher(
         IScheduler scheduler, IoWatch io, LogDirectory directory, Action<Partition> flushAlone, Action<Lane, Exception> fault)
@@ -41,11 +41,7 @@ internal sealed class SharedFlusher : ILaneWork
         (_directory, _journal, _time, _io, _flushAlone) = (directory, directory.StartJournal(), scheduler.Time, io, flushAlone);
         Lane = scheduler.Create(new($"flusher-{directory.Path}-shared"), PassiveLaneOwner.Instance, transport: null, fault);
         RetiringLane = scheduler.Create(new($"journal-{directory.Path}"), PassiveLaneOwner.Instance, transport: null, fault);
-        _ageTimer = new ActionTimer(_ =>
-        {
-            _isFileOld = true;
-            SealIfDue();
-        });
+        _ageTimer = new ActionTimer(_ => OnAged());
     }
 
     public Lane Lane { get; }
@@ -68,49 +64,44 @@ internal sealed class SharedFlusher : ILaneWork
         if (isFirst) Lane.Post(this);
     }
 
-    /// <summary>Retires the whole journal, because the node stops. Later flushes do without it. Can be called from any lane.</summary>
+    /// <summary>Ends the use of the journal, because the node stops. Later flushes do without it. Can be called from any lane.</summary>
     public void Close() => Lane.Post(_ =>
     {
-        _isClosed = true;
-        if (_journal.HasOpenFile) Seal();
+        _journal.Close();
+        Lane.Disarm(_ageTimer);
     });
 
     void ILaneWork.Run(Lane lane)
     {
         lock (_gate) (_round, _waiting) = (_waiting, _round);
-        bool usesJournal = false;
-        foreach (Partition partition in _round) usesJournal |= Take(partition);
-        if (_taken.Count > 0 && TryFlush(usesJournal)) Complete();
+        foreach (Partition partition in _round)
+        {
+            if (!TryTake(partition)) _flushAlone(partition);
+        }
+        if (_taken.Count > 0 && TryFlush()) Complete();
         _round.Clear();
         _taken.Clear();
         _tails.Clear();
         SealIfDue();
     }
 
-    /// <summary>Adds the partition to this round, or lets it flush alone. Returns true if the journal has admitted it.</summary>
-    private bool Take(Partition partition)
+    /// <summary>Adds the partition to this round, unless the round before has flushed all. Returns false if it must flush alone.</summary>
+    private bool TryTake(Partition partition)
     {
-        if (!_isClosed && partition.Log is { } log)
+        if (partition.Log is not { } log) return false;
+        using var held = log.Lock.EnterScope();
+        if (log.Directory != _directory || LogTail.Of(log.State) is not { } tail) return false;
+        if (tail.Length > 0)
         {
-            using var held = log.Lock.EnterScope();
-            if (log.Directory == _directory && LogTail.Of(log.State) is { Length: > 0 } tail)
-            {
-                // A single log gains nothing from a copy, unless its own flush would have to write a backlog.
-                bool needsJournal = _round.Count > 1 || tail.Ticket.HasEntries;
-                if (!needsJournal || _journal.TryAdmit(tail))
-                {
-                    partition.OnFlushBegun(Lane.Now);
-                    _taken.Add(partition);
-                    _tails.Add(tail);
-                    return needsJournal;
-                }
-            }
+            if (!_journal.TryAdmit(tail)) return false;
+            _taken.Add(partition);
+            _tails.Add(tail);
         }
-        _flushAlone(partition);
-        return false;
+        partition.OnFlushBegun(Lane.Now);
+        return true;
     }
 
-    private bool TryFlush(bool usesJournal)
+    private bool TryFlush()
     {
         if (_directory.IsOffline) return false;
         IoSlot slot = _io.SlotOf(Lane);
@@ -118,8 +109,7 @@ internal sealed class SharedFlusher : ILaneWork
         Instant began = Clock.Now(_time);
         try
         {
-            if (usesJournal) _journal.Commit(CollectionsMarshal.AsSpan(_tails));
-            else _tails.Single().Ticket.Segment.Log.FlushIfExists();
+            _journal.Commit(CollectionsMarshal.AsSpan(_tails));
         }
         catch (DiskException failure)
         {
@@ -138,21 +128,33 @@ internal sealed class SharedFlusher : ILaneWork
         {
             Partition partition = _taken[i];
             if (partition.Log is not { } log) continue;
-            bool mustList;
-            using (log.Lock.EnterScope())
-            {
-                _tails[i].Complete(log.State);
-                mustList = partition.OnFlushed(Lane.Now, _wake);
-            }
-            if (mustList) ListSegments(partition);
+            using var held = log.Lock.EnterScope();
+            _tails[i].Complete(log.State);
+            if (partition.OnFlushed(Lane.Now, _wake) || log.IsResumePointDue) _behind.Add(partition);
         }
         _wake.PostTogether();
+        foreach (Partition partition in _behind) CatchUp(partition);
+        _behind.Clear();
     }
 
-    private void ListSegments(Partition partition) => partition.Submit(new LogTask((_, _) => partition.Log?.ListSegments()), Lane);
+    /// <summary>A resume point counts when the next round has flushed what is before it.</summary>
+    private void CatchUp(Partition partition) => partition.Submit(new LogTask((_, _) =>
+    {
+        if (partition.IsResumePointDue) partition.Log?.PrepareResumePoint();
+        partition.Log?.ListSegments();
+    }), Lane);
+
+    private void OnAged()
+    {
+        _isFileOld = _journal.HasOpenFile;
+        if (!_isFileOld) DeleteSpares();
+        SealIfDue();
+    }
 
     private void SealIfDue()
     {
+        if (_journal.IsClosed) return;
+        if (!_journal.HasOpenFile && _journal.LacksSpace) DeleteSpares();
         if (!_journal.HasOpenFile) return;
         if ((_isFileOld || _journal.IsFull) && !_journal.IsRetiring) Seal();
         else if (!_ageTimer.IsArmed) Lane.Arm(_ageTimer, Lane.Now.PlusMs(MaxFileAgeMs));
@@ -163,13 +165,40 @@ internal sealed class SharedFlusher : ILaneWork
         JournalFile file = _journal.Seal();
         _isFileOld = false;
         Lane.Disarm(_ageTimer);
-        RetiringLane.Post(lane =>
+        InBackground(onProgress =>
         {
-            IoSlot slot = _io.SlotOf(lane);
-            slot.Begin(_directory, IoKind.Background);
-            file.Retire(onProgress: () => slot.Begin(_directory, IoKind.Background));
-            slot.End();
-            Lane.Post(_ => SealIfDue());
+            file.Retire(onProgress);
+            Lane.Post(_ => OnRetired());
         });
     }
+
+    /// <summary>A file waits for its next use only for a while, because it still has copies of records.</summary>
+    private void OnRetired()
+    {
+        if (!_journal.IsClosed && !_ageTimer.IsArmed) Lane.Arm(_ageTimer, Lane.Now.PlusMs(MaxFileAgeMs));
+        SealIfDue();
+    }
+
+    private void DeleteSpares()
+    {
+        while (_journal.TakeSpare() is { } spare) Delete(spare);
+
+        void Delete(JournalFile spare) => InBackground(_ => spare.Delete());
+    }
+
+    private void InBackground(Action<Action> work) => RetiringLane.Post(lane =>
+    {
+        IoSlot slot = _io.SlotOf(lane);
+        slot.Begin(_directory, IoKind.Background);
+        try
+        {
+            work(() => slot.Begin(_directory, IoKind.Background));
+            if (!_directory.IsOffline) _journal.DeleteNeedlessRevocations();
+        }
+        catch (DiskException failure)
+        {
+            _directory.TakeOffline(failure);
+        }
+        slot.End();
+    });
 }

@@ -28,6 +28,12 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     /// <summary>A fetch that is silent for so long waits for records. A busy leader responds sooner, and keeps its connection.</summary>
     private const int SilenceMs = 100;
 
+    /// <summary>How long the other partitions wait for one that flushes alone. Leaving the session and returning costs time, too.</summary>
+    private const int FlushPatienceMs = 20;
+
+    /// <summary>How long a fetch waits for records while such a partition is about to return, because its producers wait.</summary>
+    private const int WaitBesideFlushMs = 5;
+
     private readonly Dictionary<(Uuid TopicId, int Partition), FollowedPartition> _partitions = [];
     private readonly FollowerSession _session = new(services.Settings.Replication);
     private readonly ReplicationSettings _settings = services.Settings.Replication;
@@ -40,6 +46,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private HashSet<FollowedPartition> _lagging = [];
     private ActionTimer? _timer;
     private ActionTimer? _interruption;
+    private ActionTimer? _flushPatience;
     private FetchRates.Counter? _fetches;
     private (Instant SentAt, int MaxWaitMs, long ReceivedBytes) _lastFetch;
     private bool _isFetching;
@@ -142,6 +149,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         Stored?.Cancel();
         if (_timer is not null) lane.Disarm(_timer);
         if (_interruption is not null) lane.Disarm(_interruption);
+        if (_flushPatience is not null) lane.Disarm(_flushPatience);
     }
 
     /// <summary>
@@ -230,6 +238,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     /// <summary>Sends the next fetch, unless one is under way.</summary>
     public void Fetch()
     {
+        WatchFlushes();
         bool isLastResponseInWork = _isReadingResponse || _pendingWrites > 0 || Stored is { IsDownloading: true };
         if (_isFetching || isLastResponseInWork || Connection is not { } connection) return;
         if (moves?.MustPostponeFetch(this, connection) == true)
@@ -261,6 +270,25 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         connection.Send(new FetchCall(this, connection, request) { LowestVersion = FetchedPartitions.LowestVersion });
     }
 
+    private void WatchFlushes()
+    {
+        bool isWatching = _flushPatience is { IsArmed: true }, mustWatch = _pendingWrites > 0 && _partitions.Count > 1;
+        if (isWatching && !mustWatch) lane.Disarm(_flushPatience!);
+        if (mustWatch && !isWatching) lane.Arm(_flushPatience ??= new(_ => LeaveOutSlowFlushes()), lane.Now.PlusMs(FlushPatienceMs));
+    }
+
+    /// <summary>A shared flush serves all partitions at once, so only those that flush alone are left out.</summary>
+    private void LeaveOutSlowFlushes()
+    {
+        foreach (FollowedPartition followed in _partitions.Values)
+        {
+            if (followed.State != FollowerState.Flushing || followed.Partition.CanShareFlush) continue;
+            Raise(followed, FollowerEvent.FlushTakesLong);
+            ShortenWaitsFor(followed);
+        }
+        Fetch();
+    }
+
     /// <summary>A request has ended that a <see cref="MoveLink"/> has sent in place of a fetch.</summary>
     public void OnMeasured(bool hasResponded)
     {
@@ -278,6 +306,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
 
         // After a failure, a quick response shows that the leader is reached again.
         int longestMs = _awaited.Count > 0 || _slot.IsWaiting ? MetadataRetryMs : int.MaxValue;
+        if (_awaited.Exists(static followed => followed.State == FollowerState.FlushingAlone)) longestMs = WaitBesideFlushMs;
         return _paused.Count > 0 && _timer is { IsArmed: true } retry
             ? (int)Math.Clamp(retry.Due.MsSince(lane.Now) + 1, 1, longestMs)
             : longestMs;

@@ -3,6 +3,7 @@ using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Isr;
+using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas.Partitions;
@@ -339,6 +340,16 @@ internal sealed partial class Partition
         {
             using var held = _lock.EnterScope();
             return !_isRetired && _log?.IsResumePointDue == true;
+        }
+    }
+
+    /// <summary>True if an entry in the journal can stand in for a flush of the log.</summary>
+    public bool CanShareFlush
+    {
+        get
+        {
+            using var held = _lock.EnterScope();
+            return _log is { } log && LogTail.Of(log.State) is not null;
         }
     }
 

@@ -19,6 +19,7 @@ internal sealed class MemoryFile : MemoryNode
     private long _durableLength;
     private long _unsyncedEnd;
     private long _reservedEnd;
+    private long _durableReservedEnd;
     private bool[] _coldPages = [];
     private MemoryBytes? _onDisk; // what the disk really has, after a flush has failed
 
@@ -108,7 +109,7 @@ internal sealed class MemoryFile : MemoryNode
     {
         _unsynced.Clear();
         _unsyncedEnd = 0;
-        _durableLength = _bytes.Length;
+        (_durableLength, _durableReservedEnd) = (_bytes.Length, _reservedEnd);
     }
 
     /// <summary>Inverts one bit on the medium, which no crash undoes.</summary>
@@ -130,7 +131,7 @@ internal sealed class MemoryFile : MemoryNode
             Apply(image, change, kept);
         }
 
-        var file = new MemoryFile { _bytes = image, ModifiedMs = ModifiedMs };
+        var file = new MemoryFile { _bytes = image, _reservedEnd = Math.Min(_reservedEnd, _durableReservedEnd), ModifiedMs = ModifiedMs };
         file.MakeDurable();
         return file;
     }

@@ -63,6 +63,7 @@ public sealed class FailedDirectoryTests
         follower.Kill();
         Assert.True(_cluster.RunUntil(() => leader.Broker!.View.Image.Topics.Find(Topic)!.Partitions[0].Isr.Length == 1));
         Assert.Equal(0, leader.Connect().Produce(Topic, 0, Batches.Of("kept")).ErrorCode);
+        _cluster.RunUntil(static () => false, maxMs: 31_000); // Until then, the journal could make the folder again.
         leader.Kill();
         MoveToBrokenDisk(leader);
 

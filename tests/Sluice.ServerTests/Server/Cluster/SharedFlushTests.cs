@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
 
-/// <summary>With <c>sluice.log.flush.before.ack</c>, the partitions of a directory share their flushes.</summary>
+/// <summary>The partitions of a directory share their flushes.</summary>
 public sealed class SharedFlushTests
 {
     private const string Setting = "sluice.log.flush.before.ack";
@@ -30,29 +30,124 @@ public sealed class SharedFlushTests
         AssertAllHave(node, "abc");
     }
 
+    [Theory]
+    [InlineData("creation")]
+    [InlineData("restart")]
+    [InlineData("power cut")]
+    public void The_first_request_to_200_partitions_shares_its_flush(string after)
+    {
+        const int many = 200;
+        SteppedNode node = SteppedNode.Running(1);
+        node.Connect().CreateTopic("t", many);
+        if (after != "creation") ProduceToAll(node.Connect(), "a", many);
+        if (after == "restart") node.Stop();
+        if (after == "power cut") node.Crash(CrashPolicies.LoseUnsynced);
+        if (after != "creation") node.Start();
+        SteppedClient client = node.Connect();
+        node.RunUntilIdle();
+        var flushes = new FlushCounter();
+        node.Disk.Faults = flushes;
+
+        Assert.Equal(many, ProduceToAll(client, "b", many));
+
+        Assert.InRange(flushes.Count, 1, 4);
+        node.Crash(CrashPolicies.LoseUnsynced);
+        AssertAllHave(node, after == "creation" ? "b" : "ab", many);
+    }
+
     [Fact]
-    public void A_clean_shutdown_leaves_neither_a_journal_nor_a_ticket()
+    public void The_first_requests_to_new_leaders_share_their_flushes_on_leaders_and_followers()
+    {
+        const int many = 90;
+        SteppedCluster cluster = StartCluster(many);
+        Assert.Equal(many, cluster.Members.Sum(member => ProduceToAll(member.Connect(), "a", many)));
+        cluster.Members[2].BeginStop();
+        Assert.True(cluster.RunUntil(() => cluster.Members[2].HasStopped));
+        cluster.RunUntil(static () => false, maxMs: 1_000);
+        var flushes = new FlushCounter("/t-");
+        foreach (SteppedMember member in cluster.Members) member.Disk.Faults = flushes;
+
+        Assert.Equal(many, cluster.Members.Take(2).Sum(member => ProduceToAll(member.Connect(), "b", many)));
+
+        Assert.Equal(0, flushes.Count);
+    }
+
+    [Fact]
+    public void A_follower_goes_on_with_other_partitions_while_one_flushes_alone()
+    {
+        SteppedCluster cluster = StartCluster(Partitions);
+        Assert.Equal(Partitions, cluster.Members.Sum(member => ProduceToAll(member.Connect(), "a")));
+        (SteppedMember leader, SteppedMember follower) = (cluster.Members[0], cluster.Members[1]);
+        int[] led = [.. Enumerable.Range(0, Partitions).Where(i => leader.Metadata!.Image.Topics.Partition("t", i)!.Leader == leader.Id)];
+        follower.Process!.Held = static lane => lane.StartsWith("flusher", StringComparison.Ordinal) && char.IsAsciiDigit(lane[^1]);
+        SteppedClient bulk = leader.Connect();
+        bulk.Send(
+            ApiKey.Produce, SteppedRequests.ProduceVersion,
+            SteppedRequests.ProduceOf("t", led[0], Batches.Of(new string('x', 2 * JournalEntry.MaxLength))));
+        bulk.Settle();
+
+        foreach (int partition in led[1..]) leader.Connect().Produce("t", partition, Batches.Of("b"));
+
+        Assert.Equal(["a", "ab", "ab", "ab"], led.Select(partition => Read(leader.Connect(), partition)));
+        follower.Process.Held = null;
+        long flushedAtMs = cluster.NowMs;
+        ProduceResponse response = bulk.Receive<ProduceResponse>(ApiKey.Produce, SteppedRequests.ProduceVersion);
+        Assert.Equal(0, response.Responses[0].PartitionResponses[0].ErrorCode);
+        Assert.InRange(cluster.NowMs - flushedAtMs, 0, 50);
+    }
+
+    [Fact]
+    public void A_clean_shutdown_leaves_no_journal()
     {
         SteppedNode node = Start();
         node.Stop();
 
         node.Disk.Crash(CrashPolicies.LoseUnsynced);
         Assert.Empty(Journals(node));
-        Assert.Empty(JournalTicket.List(node.Disk, $"{node.Settings.Disk.LogDirs[0]}/t-0"));
         AssertAllHave(node, "ab");
     }
 
     [Fact]
-    public void An_idle_directory_retires_its_journal_and_a_single_partition_needs_none()
+    public void An_idle_directory_flushes_its_segments_and_then_deletes_its_journal()
     {
         SteppedNode node = Start();
-        node.RunFor(31_000);
-        for (int i = 1; i < Partitions; i++) node.Connect().Produce("t", i, Batches.Of("c"));
+        node.RunFor(61_000);
 
         Assert.Empty(Journals(node));
         node.Crash(CrashPolicies.LoseUnsynced);
+        AssertAllHave(node, "ab");
+    }
+
+    [Fact]
+    public void A_log_that_uses_only_the_journal_gets_resume_points()
+    {
+        SteppedNode node = Start();
+        node.Disk.ResumeIntervalBytes = 1_000;
+        SteppedClient client = node.Connect();
+
+        for (int i = 0; i < 20; i++) client.Produce("t", 0, Batches.Of("c"));
+        node.RunUntilIdle();
+
+        Assert.Contains(
+            node.Disk.List($"{node.Settings.Disk.LogDirs[0]}/t-0"), static file => file.Name.EndsWith(".snapshot", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void After_a_wrong_bit_in_the_journal_of_a_new_node_the_log_has_the_later_records_and_goes_on_after_them()
+    {
+        SteppedNode node = SteppedNode.Running(1);
+        SteppedClient client = node.Connect();
+        client.CreateTopic("t");
+        for (int i = 0; i < 30; i++) client.Produce("t", 0, Batches.Of("v"));
+        node.Crash(CrashPolicies.LoseUnsynced);
+        int eleventhValue = (10 * JournalFile.SectorBytes) + JournalEntry.HeaderSize + "t-0".Length + Batches.Of("v").Length - 2;
+        node.Disk.FlipBit(Journals(node).Single(), eleventhValue, bit: 0);
+
         node.Start();
-        Assert.Equal(("ab", "abc"), (Read(node.Connect(), 0), Read(node.Connect(), 1)));
+        (client = node.Connect()).Produce("t", 0, Batches.Of("w"));
+
+        Assert.Equal(ErrorCode.CorruptMessage, (ErrorCode)client.Fetch("t", 0, 10).ErrorCode);
+        Assert.Equal($"{new string('v', 19)}w", string.Concat(client.ReadAll("t", from: 11).Select(static record => record.Value)));
     }
 
     [Fact]
@@ -86,17 +181,14 @@ public sealed class SharedFlushTests
     [Fact]
     public void Leaders_and_followers_have_all_records_after_a_power_cut_of_all_even_if_the_setting_is_then_off()
     {
-        SteppedCluster cluster = ClusterFixture.Run(
-            3, static _ => ProcessRoles.Broker | ProcessRoles.Controller, settings: [(Setting, "true")]);
-        cluster.Members[0].Connect().CreateTopic("t", Partitions, replicas: 3);
-        cluster.RunUntil(static () => false, maxMs: 2_000);
+        SteppedCluster cluster = StartCluster(Partitions);
         foreach (string value in (string[])["a", "b", "c"])
             Assert.Equal(Partitions, cluster.Members.Sum(member => ProduceToAll(member.Connect(), value)));
 
         foreach (SteppedMember member in cluster.Members) member.Crash(CrashPolicies.LoseUnsynced);
         foreach (SteppedMember member in cluster.Members)
         {
-            Assert.True(Sizes(member).Count(static size => size < 3 * Batches.Of("a").Length) > Partitions / 2, "followers flush alone");
+            Assert.All(Sizes(member), static size => Assert.Equal(0, size));
             member.Configure((Setting, "false"));
             member.Start();
             member.Process!.Held = static lane => lane.StartsWith("processor", StringComparison.Ordinal); // so that nothing is replicated
@@ -105,13 +197,21 @@ public sealed class SharedFlushTests
         Assert.True(cluster.RunUntil(() => cluster.Members.SelectMany(Sizes).All(static size => size == 3 * Batches.Of("a").Length)));
 
         static IEnumerable<long> Sizes(SteppedMember member) =>
-            Enumerable.Range(0, Partitions).Select(i => member.Disk.Find($"{member.LogDirs[0]}/t-{i}/{0:D20}.log")!.Value.Length);
+            Enumerable.Range(0, Partitions).Select(i => member.Disk.Find($"{member.LogDirs[0]}/t-{i}/{0:D20}.log")?.Length ?? 0);
     }
 
-    /// <summary>The first flush of a log is its own. So each partition has a in its segment, and b in the journal.</summary>
+    private static SteppedCluster StartCluster(int partitions)
+    {
+        SteppedCluster cluster = ClusterFixture.Run(3, static _ => ProcessRoles.Broker | ProcessRoles.Controller);
+        cluster.Members[0].Connect().CreateTopic("t", partitions, replicas: 3);
+        cluster.RunUntil(static () => false, maxMs: 2_000);
+        return cluster;
+    }
+
+    /// <summary>Each partition has a and b only in the journal.</summary>
     private static SteppedNode Start(params (string, string)[] settings)
     {
-        SteppedNode node = SteppedNode.Running(1, SteppedOptions.With([(Setting, "true"), .. settings]));
+        SteppedNode node = SteppedNode.Running(1, SteppedOptions.With(settings));
         SteppedClient client = node.Connect();
         client.CreateTopic("t", Partitions);
         Assert.Equal(2 * Partitions, ProduceToAll(client, "a") + ProduceToAll(client, "b"));
@@ -120,13 +220,14 @@ public sealed class SharedFlushTests
         return node;
     }
 
-    private static string[] Journals(SteppedNode node) => JournalFile.List(node.Disk, node.Settings.Disk.LogDirs[0]);
+    private static string[] Journals(SteppedNode node) =>
+        [.. JournalName.List(node.Disk, node.Settings.Disk.LogDirs[0]).Select(static file => file.Path)];
 
     /// <summary>Returns how many partitions have acknowledged the record.</summary>
-    private static int ProduceToAll(SteppedClient client, string value)
+    private static int ProduceToAll(SteppedClient client, string value, int partitions = Partitions)
     {
         ProduceRequest request = SteppedRequests.ProduceOf("t", 0, Batches.Of(value));
-        for (int i = 1; i < Partitions; i++) request.TopicData[0].PartitionData.Add(new() { Index = i, Records = Batches.Of(value) });
+        for (int i = 1; i < partitions; i++) request.TopicData[0].PartitionData.Add(new() { Index = i, Records = Batches.Of(value) });
         ProduceResponse response = client.Call<ProduceResponse>(ApiKey.Produce, SteppedRequests.ProduceVersion, request);
         return response.Responses[0].PartitionResponses.Count(static partition => partition.ErrorCode == 0);
     }
@@ -134,10 +235,23 @@ public sealed class SharedFlushTests
     private static string Read(SteppedClient client, int partition) =>
         string.Concat(client.ReadAll("t", partition).Select(static record => record.Value));
 
-    private static void AssertAllHave(SteppedNode node, string values)
+    private static void AssertAllHave(SteppedNode node, string values, int partitions = Partitions)
     {
         node.Start();
         SteppedClient client = node.Connect();
-        for (int i = 0; i < Partitions; i++) Assert.Equal(values, Read(client, i));
+        for (int i = 0; i < partitions; i++) Assert.Equal(values, Read(client, i));
+    }
+
+    /// <summary>Counts the flushes of files and of folders whose paths contain a text.</summary>
+    private sealed class FlushCounter(string inPath = "") : IDiskFaults
+    {
+        public int Count { get; private set; }
+
+        public DiskFault Before(in DiskOperation operation)
+        {
+            bool isFlush = operation.Kind is DiskOperationKind.Flush or DiskOperationKind.SyncDirectory;
+            if (isFlush && operation.Path.Contains(inPath, StringComparison.Ordinal)) Count++;
+            return default;
+        }
     }
 }

@@ -4,6 +4,7 @@ using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Journal;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped;
@@ -180,10 +181,11 @@ public sealed class DiskFailureTests
     /// After a failed flush, Linux takes the records for written. The process ends, and a new one finds them in the page cache.
     /// </summary>
     [Theory]
-    [InlineData(true, "")]
-    [InlineData(true, "partition.metadata")]
-    [InlineData(false, "")]
-    public void What_a_failed_flush_left_in_memory_is_on_the_disk_before_it_is_acknowledged(bool flushBeforeAck, string file)
+    [InlineData(true, "TOPIC-0/", JournalEntry.MaxLength)]
+    [InlineData(true, "TOPIC-0/partition.metadata", JournalEntry.MaxLength)]
+    [InlineData(true, ".sluice_journal_", 1)]
+    [InlineData(false, "TOPIC-0/", 1)]
+    public void What_a_failed_flush_left_in_memory_is_on_the_disk_before_it_is_acknowledged(bool flushBeforeAck, string file, int bytes)
     {
         var faults = new Switch();
         SteppedNode node = Start(faults, flushBeforeAck);
@@ -191,8 +193,8 @@ public sealed class DiskFailureTests
         string[] topics = ["t0", "t1"];
         foreach (string name in topics) client.CreateTopic(name, 1, ("flush.messages", flushBeforeAck ? $"{long.MaxValue}" : "1"));
         string topic = topics.First(name => node.Disk.DirectoryExists($"/data/a/{name}-0"));
-        byte[] batch = Batches.Idempotent(5, 0, 0, "x");
-        faults.FailAll($"/data/a/{topic}-0/{file}", DiskOperationKind.Flush, DiskFailure.Io);
+        byte[] batch = Batches.Idempotent(5, 0, 0, new string('x', bytes));
+        faults.FailAll($"/data/a/{file.Replace("TOPIC", topic, StringComparison.Ordinal)}", DiskOperationKind.Flush, DiskFailure.Io);
         Assert.Equal(ErrorCode.KafkaStorageError, (ErrorCode)client.Produce(topic, 0, batch).ErrorCode);
         node.Kill();
         faults.Repair();
@@ -202,7 +204,7 @@ public sealed class DiskFailureTests
         node.Crash(CrashPolicies.LoseUnsynced);
         node.Start();
 
-        Assert.Equal("x", Assert.Single(node.Connect().ReadAll(topic)).Value);
+        Assert.Equal(new string('x', bytes), Assert.Single(node.Connect().ReadAll(topic)).Value);
     }
 
     [Fact]

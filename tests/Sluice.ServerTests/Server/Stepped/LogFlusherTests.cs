@@ -1,6 +1,7 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Journal;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped;
@@ -19,8 +20,9 @@ public sealed class LogFlusherTests
         node.Scheduler.Held = static lane =>
             lane.StartsWith("flusher-", StringComparison.Ordinal) && lane.EndsWith("-0", StringComparison.Ordinal);
         SteppedClient[] producers = [.. Enumerable.Range(0, Partitions).Select(i => node.Connect($"producer-{i}"))];
+        byte[] tooLargeToShare = Batches.Of(new string('a', JournalEntry.MaxLength));
         for (int i = 0; i < Partitions; i++)
-            producers[i].Send(ApiKey.Produce, SteppedRequests.ProduceVersion, SteppedRequests.ProduceOf("t", i, Batches.Of("a")));
+            producers[i].Send(ApiKey.Produce, SteppedRequests.ProduceVersion, SteppedRequests.ProduceOf("t", i, tooLargeToShare));
         foreach (SteppedClient producer in producers) producer.Settle();
 
         SteppedClient[] waiting = [.. producers.Where(producer => TryTake(producer) is null)];
