@@ -35,6 +35,15 @@ public sealed class RestoredSettingsTests
         SettingsSurvey.Inheritable, static setting => Assert.True(ConfigChangeValidation.CanChange(setting.Synonyms[0], false)));
 
     [Fact]
+    public void A_new_file_that_turns_flushing_off_is_pointed_out()
+    {
+        var saved = new SavedSettings([], Parse("sluice.log.flush.before.ack=true"));
+        var settings = new RestoredSettings(saved, CreateNode("sluice.log.flush.before.ack=false"));
+
+        Assert.Contains("sluice.log.flush.before.ack=true", Assert.Single(settings.ListWarnings([], false)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_setting_that_only_files_can_have_is_named()
     {
         var settings = new RestoredSettings(new([], Parse("offsets.retention.minutes=99999 num.partitions=1")), CreateNode(""));

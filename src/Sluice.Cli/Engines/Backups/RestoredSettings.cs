@@ -3,6 +3,7 @@ using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Engines.Backups;
 
@@ -22,7 +23,10 @@ internal sealed class RestoredSettings(SavedSettings? saved, BrokerConfigLayers 
 
     /// <summary>Settings that applications notice, and that can't be set at run time. So a restore can only name them.</summary>
     public static IReadOnlyList<string> OnlyInFiles { get; } =
-        ["offsets.retention.minutes", "auto.create.topics.enable", "num.partitions", "transaction.max.timeout.ms", "log.cleaner.enable"];
+    [
+        "offsets.retention.minutes", "auto.create.topics.enable", "num.partitions", "transaction.max.timeout.ms", "log.cleaner.enable",
+        OwnSettings.FlushBeforeAck,
+    ];
 
     /// <summary>False for a controller whose file may differ from those of the brokers. It sets the retention in any case.</summary>
     public bool KnowsBrokers { get; init; } = true;

@@ -11,9 +11,9 @@ internal static class SettingsSurvey
     private const int TopicsPerRequest = 50;
     private const short Version = 1;
 
-    /// <summary>The topic settings that brokers have defaults for.</summary>
-    public static IEnumerable<SettingDefinition> Inheritable =>
-        SettingCatalog.Instance.All(SettingScope.Topic).Where(static setting => !setting.Synonyms.IsEmpty);
+    /// <summary>The topic settings that brokers have defaults for, except <see cref="RestoredSettings.OnlyInFiles"/>.</summary>
+    public static IEnumerable<SettingDefinition> Inheritable => SettingCatalog.Instance.All(SettingScope.Topic)
+        .Where(static setting => setting.Synonyms is [var ofBrokers, ..] && !RestoredSettings.OnlyInFiles.Contains(ofBrokers));
 
     /// <param name="leaders">The brokers, by their ids.</param>
     /// <param name="topics">The names of the saved topics.</param>
