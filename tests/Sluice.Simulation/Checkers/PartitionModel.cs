@@ -138,6 +138,7 @@ internal sealed class PartitionModel(string name, bool hasRetention, Tally tally
         {
             throw new ViolationException("deleted-again", $"{Name} begins at {logStart}, but began at {_settledStart} at an orderly stop");
         }
+        if (MayLose && logEnd == 0) _trimmedTo = 0; // a new log that was never flushed is lost as a whole, and begins again
         if (logStart < _trimmedTo)
             throw new ViolationException("trim-undone", $"{Name} begins at {logStart}, but DeleteRecords has confirmed {_trimmedTo}");
         long promised = Math.Max(End, SeenHighWatermark);

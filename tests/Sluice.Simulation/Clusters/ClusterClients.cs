@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Metadata.Images;
+using Sluice.Server.Replicas.Relay;
 using Sluice.Simulation.Quorums;
 using Sluice.Simulation.Shares;
 using Sluice.Simulation.Transactions;
@@ -56,7 +57,8 @@ internal sealed class ClusterClients
         _admins = [.. _settingAdmins, .. _topicAdmins, _unclean, new DirectoryMover(world, "mover", partitions)];
         if (!plan.IsCompact) _admins.AddRange(partitions.Select((partition, i) => new ClusterDeleter(world, $"deleter-{i}", partition)));
         if (world.Random.Stream("fetcher-admin").NextInt(2) == 0) _admins.Add(new FetcherAdmin(world, "fetcher-admin"));
-        if (world.IsRelayed) _admins.Add(new RelayAdmin(world, "relay-admin"));
+        if (world.IsRelayed) _admins.Add(new SwitchAdmin(world, "relay-admin", RelayTopics.Setting));
+        if (plan.SwitchesFlushing) _admins.Add(new SwitchAdmin(world, "flush-admin", NoFlushing.OfTopic.Name));
         if (plan.HasAcls) _admins.Add(new AclAdmin(world, "acl-admin"));
         if (plan.ChangesRules) _admins.Add(new RuleAdmin(world, "rule-admin", plan.HasRetention));
 

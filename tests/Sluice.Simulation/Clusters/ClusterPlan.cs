@@ -26,6 +26,7 @@ internal sealed class ClusterPlan
         IsTiered = isTiered;
         short replicas = (short)(isOneNode ? 1 : 3);
         bool isFlushing = random.NextInt(2) == 0;
+        SwitchesFlushing = !isFlushing && random.Stream("flush-admin").NextInt(2) == 0;
         int minInSync = isOneNode ? 1 : isDamaged ? 2 : 1 + random.NextInt(2);
         Losses = isDamaged ? LossRule.AnythingOnOne : DrawLosses(random, isFlushing, minInSync);
         ChangesRules = Losses is LossRule.Nothing or LossRule.Unflushed && random.NextInt(2) == 0;
@@ -71,6 +72,9 @@ internal sealed class ClusterPlan
 
     /// <summary>True if <c>min.insync.replicas</c> and features change. Then no other replica need have what a broker loses.</summary>
     public bool ChangesRules { get; }
+
+    /// <summary>True if the topic opts in to flushing and out again, on nodes that don't flush.</summary>
+    public bool SwitchesFlushing { get; }
 
     /// <summary>True if clocks may be wrong by years. Then brokers forget producers, whose records may be repeated.</summary>
     public bool HasWildClocks { get; private set; }

@@ -2,12 +2,11 @@ using Sluice.Base;
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
-using Sluice.Server.Replicas.Relay;
 
 namespace Sluice.Simulation.Clusters;
 
-/// <summary>Turns replication through the store off and on, so that partitions go to other fetchers during their downloads.</summary>
-internal sealed class RelayAdmin(ClusterWorld world, string name) : ClusterClient(world, name)
+/// <summary>Turns a setting of the topic off and on, while partitions are in the middle of their downloads or flushes.</summary>
+internal sealed class SwitchAdmin(ClusterWorld world, string name, string setting) : ClusterClient(world, name)
 {
     private const int Turns = 40;
 
@@ -19,7 +18,7 @@ internal sealed class RelayAdmin(ClusterWorld world, string name) : ClusterClien
         {
             ResourceType = (sbyte)ConfigResourceType.Topic,
             ResourceName = ClusterPlan.Topic,
-            Configs = [new() { Name = RelayTopics.Setting, Value = value }],
+            Configs = [new() { Name = setting, Value = value }],
         };
         Ask<IncrementalAlterConfigsResponse>(
             AnyBroker(), ApiKey.IncrementalAlterConfigs, 1, new IncrementalAlterConfigsRequest { Resources = [topic] },
