@@ -19,6 +19,9 @@ internal sealed record LoadedReplicas(
     /// <summary>The logs of deleted topics that can be restored, or were restored while the node was down.</summary>
     public List<KeptLog> Kept { get; init; } = [];
 
+    /// <summary>The directories that were not closed cleanly, unless it is certain that the machine has stayed up since.</summary>
+    public HashSet<LogDirectory> AfterPowerCut { get; init; } = [];
+
     /// <summary>No replicas.</summary>
     public static LoadedReplicas None { get; } = new(TopicsImage.Empty, [], [], []);
 

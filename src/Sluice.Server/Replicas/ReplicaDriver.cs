@@ -4,6 +4,7 @@ using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Server.Replicas.Keeping;
+using Sluice.Server.Replicas.Losses;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
@@ -21,6 +22,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     private readonly ReplicaHost _host;
     private readonly FullReplicas _full;
     private readonly KeptReplicas _kept;
+    private readonly LossWatch _losses;
     private MetadataImage _image = MetadataImage.Empty;
     private TopicLogSettings _settings;
     private ReplicaLoader? _loader; // only until the logs are open, because it holds an old image
@@ -38,6 +40,8 @@ internal sealed class ReplicaDriver : IMetadataPublisher
         _kept = new KeptReplicas(services, Lane, OnLogSealed);
         _host = new ReplicaHost(services, placement, _kept, OnReplicaDeleted);
         _full = new FullReplicas(services);
+        _losses = new LossWatch(services.NodeId, services.Log);
+        services.Partitions.Standing.FindLosses = () => _losses.Findings;
         _lagTimer = new ActionTimer(CheckLag);
     }
 
@@ -163,6 +167,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
         (_isLoaded, _loader) = (true, null);
         _services.Removed().OnLogsOpen();
         _host.OnLoaded(found, _image, _settings, Lane);
+        _losses.Begin(_host.Topics, _image.Topics, found.AfterPowerCut, Lane);
         CheckLag(Lane);
         ShowToRequests();
         _services.Events.OnLogsOpen(found);

@@ -30,6 +30,9 @@ internal sealed class ReplicaFinder(
     private readonly HashSet<TopicPartition> _setAside = []; // replicas whose folders an earlier start has renamed
     private readonly List<PartitionDirectoryEntry> _strays = [];
 
+    /// <summary>True if the directory may have lost what was not flushed. Only a new directory has no checkpoints.</summary>
+    public bool IsAfterPowerCut => !_isClean && !_isSameBoot && _checkpoints.HasRecoveryPoints;
+
     /// <summary>Replicas that had records but whose folders are gone or cannot be used.</summary>
     public List<MissingReplica> Missing { get; } = [];
 

@@ -34,6 +34,7 @@ internal sealed class ReplicaLoader(
 
     private readonly Lock _gate = new();
     private readonly List<KeptLog> _kept = [];
+    private readonly HashSet<LogDirectory> _afterPowerCut = [];
     private readonly long _startedAtMs = caller.NowMs;
     private readonly Dictionary<TopicPartition, PartitionLog> _logs = [];
     private readonly Dictionary<TopicPartition, MissingReplica> _missing = [];
@@ -103,7 +104,8 @@ internal sealed class ReplicaLoader(
         foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNeeded(copy, directory);
         foreach (LogDirectory directory in services.Directories) WarnOfDiscardedInventories(directory);
         foreach (LogDirectory directory in services.Directories) NoteOpened(directory);
-        caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves) { Kept = _kept }));
+        var loaded = new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves) { Kept = _kept, AfterPowerCut = _afterPowerCut };
+        caller.Post(_ => onLoaded(loaded));
     }
 
     private void WarnOfDiscardedInventories(LogDirectory directory)
@@ -179,6 +181,7 @@ internal sealed class ReplicaLoader(
             lock (_gate)
             {
                 _kept.AddRange(kept.Logs);
+                if (finder.IsAfterPowerCut) _afterPowerCut.Add(directory);
                 foreach (MissingReplica missing in finder.Missing) _missing[missing.Partition] = missing;
                 foreach (PartitionDirectoryEntry copy in finder.Copies) _unfinishedMoves.Add((copy, directory));
                 foreach ((TopicPartition partition, string path) in finder.LeftBehind) _leftBehind.Add((partition, path, directory));

@@ -72,6 +72,9 @@ internal sealed class NodeStanding
     /// <summary>The same for the schedule topics that this node leads.</summary>
     public Func<IEnumerable<NodeFinding>>? FindScheduleFaults { get; set; }
 
+    /// <summary>The same for the records that this node has found lost since its start.</summary>
+    public Func<IEnumerable<NodeFinding>>? FindLosses { get; set; }
+
     public void SetFindings(ImmutableArray<NodeFinding> findings) => _findings = [.. findings];
 
     /// <summary>Leaves out the sick brokers while no controller would ever restore them.</summary>

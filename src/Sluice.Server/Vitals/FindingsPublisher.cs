@@ -33,6 +33,7 @@ internal sealed class FindingsPublisher(VitalsServices services, FindingsLog log
         findings = findings.AddRange(services.Standing.FindRelayFaults?.Invoke(now) ?? []);
         findings = findings.AddRange(services.Standing.FindStoreFaults?.Invoke() ?? []);
         findings = findings.AddRange(services.Standing.FindScheduleFaults?.Invoke() ?? []);
+        findings = findings.AddRange(services.Standing.FindLosses?.Invoke() ?? []);
         findings = findings.AddRange(CertificateExpiry.Find(verdict.Survey, services.Settings.NodeId, agreedMs));
         services.Standing.SetFindings(findings);
         log.Follow(findings, now);

@@ -1,0 +1,55 @@
+using Sluice.Metadata.Health;
+using Sluice.Server.Replicas.Partitions;
+using static System.FormattableString;
+
+namespace Sluice.Server.Replicas.Losses;
+
+/// <summary>
+/// Turns lost ends into health findings. They are warnings, because the cluster serves, and nothing that an operator does can undo the
+/// loss. A problem would only hold up rolling restarts.
+/// </summary>
+internal static class LossFindings
+{
+    private const int MostNamed = 10;
+
+    private const string Reuse = "their offsets are used again, so a group that had read further skips new records.";
+    private const string Ending = "This warning ends after a day, or when the node restarts.";
+
+    public static IEnumerable<NodeFinding> Of(IReadOnlyList<(Partition Partition, LostEnd Loss)> losses, int nodeId)
+    {
+        if (losses.Where(static one => one.Loss.IsCertain).ToArray() is [_, ..] certain)
+        {
+            yield return new NodeFinding(
+                "records-lost", nodeId, IsProblem: false,
+                Invariant($"At its start, node {nodeId} lacked committed records that no replica has brought back: {List(certain)}."),
+                $"Later records may be lost too, and {Reuse}", Advise(certain));
+        }
+
+        if (losses.Where(static one => !one.Loss.IsCertain).ToArray() is [_, ..] possible)
+        {
+            yield return new NodeFinding(
+                "records-maybe-lost", nodeId, IsProblem: false,
+                Invariant($"Node {nodeId} or its machine went down uncleanly, and may have lost acknowledged records that it had not ")
+                + $"flushed: {List(possible)}.",
+                $"The node can't tell whether there were any. If there were, {Reuse}", Advise(possible));
+        }
+    }
+
+    private static string Advise((Partition Partition, LostEnd Loss)[] losses)
+    {
+        string prevention = Array.TrueForAll(losses, static one => one.Partition.Rules.Log.FlushBeforeAck)
+            ? "These topics flush now. If they did before, check that the disk honors flushes, and that nobody has replaced its files."
+            : "To prevent this, remove sluice.flush.before.ack=false from the topics, or sluice.log.flush.before.ack=false from the node.";
+        return $"Produce the missing records again, and reset the groups that had read further to the first lost offset. {prevention} "
+            + Ending;
+    }
+
+    /// <summary>The many internal partitions would otherwise be the only ones that are named.</summary>
+    private static string List((Partition Partition, LostEnd Loss)[] losses)
+    {
+        IEnumerable<string> named = losses.OrderBy(static one => one.Partition.IsInternal).ThenBy(static one => one.Partition.Name)
+            .Take(MostNamed).Select(static one => $"{one.Partition.Name} ({one.Loss})");
+        string rest = losses.Length > MostNamed ? Invariant($" and {losses.Length - MostNamed:N0} more, which the node's log names") : "";
+        return string.Join(", ", named) + rest;
+    }
+}

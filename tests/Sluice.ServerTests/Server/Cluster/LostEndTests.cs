@@ -1,0 +1,167 @@
+using Sluice.Metadata.Health;
+using Sluice.Server.Replicas.Losses;
+using Sluice.Server.Settings;
+using Sluice.Stepped;
+using Sluice.Storage.Disks.Memory;
+using Xunit;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>Health names the records that a power cut has taken from a partition, but not those that replication brings back.</summary>
+public sealed class LostEndTests
+{
+    private const string Topic = "t";
+
+    private SteppedCluster _cluster = null!;
+
+    private SteppedMember First => _cluster.Members[0];
+
+    private SteppedMember? Leader => _cluster.Members.FirstOrDefault(
+        static one => one.Broker?.View.Topics.Find(Topic)?[0]?.Leader is not null);
+
+    private NodeFinding[] Findings =>
+    [
+        .. _cluster.Members.SelectMany(static one => one.Broker!.View.Standing.Findings)
+            .Where(static finding => finding.Kind.StartsWith("records-", StringComparison.Ordinal)),
+    ];
+
+    /// <summary>In each case, the checkpoint says that ten records were committed.</summary>
+    [Theory]
+    [InlineData(4, null, "leads", "offsets 4-9")]
+    [InlineData(12, 4L, "leads", "offsets 4-9")]
+    [InlineData(12, 10L, "leads", "from offset 10")]
+    [InlineData(4, null, "follows", "too early")]
+    [InlineData(10, null, "follows", "too early")]
+    [InlineData(4, null, "has caught up", "too early")]
+    [InlineData(10, null, "has caught up", "healed")]
+    [InlineData(12, 10L, "has caught up", "healed")]
+    [InlineData(12, 10L, "has caught up and leads", "healed")]
+    [InlineData(12, 6L, "has caught up", "offsets 6-9")]
+    [InlineData(12, 11L, "has caught up but was last in sync", "from offset 11")]
+    public void Records_are_lost_only_if_the_partition_goes_on_without_them(long end, long? newEpochStart, string replica, string expected)
+    {
+        var suspect = new SuspectEnd(EndOffset: 4, CommittedEnd: 10, LeaderEpoch: 1) { MayLackWrites = true, WasLastInSync = Is("last") };
+
+        bool isKnown = suspect.TryJudge(new ReplicaProgress(end, newEpochStart, Is("leads"), Is("caught up")), out LostEnd? loss);
+
+        Assert.Equal(expected, isKnown ? loss?.ToString() ?? "healed" : "too early");
+
+        bool Is(string words) => replica.Contains(words, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, true, "records-lost", "t-0 (offsets 0-2)")]
+    [InlineData(1, false, "records-maybe-lost", "t-0 (from offset 0)")]
+    [InlineData(3, true, "records-lost", "t-0 (offsets 0-2)")]
+    [InlineData(3, false, "records-maybe-lost", "t-0 (from offset 0)")]
+    public void A_power_cut_of_all_replicas_is_reported_even_if_no_checkpoint_shows_it(int nodes, bool isNoted, string kind, string named)
+    {
+        Write(nodes, flushes: false, waitsForCheckpoint: isNoted);
+
+        CutPower(_cluster.Members);
+
+        Assert.NotEmpty(Findings);
+        Assert.All(Findings, finding => Assert.Equal(kind, finding.Kind));
+        Assert.All(Findings, finding => Assert.Contains(named, finding.Cause, StringComparison.Ordinal));
+        Assert.Empty(Leader!.Connect().ReadAll(Topic));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_leader_that_copies_its_records_again_reports_nothing(bool waitsForCheckpoint)
+    {
+        Write(nodes: 3, flushes: false, waitsForCheckpoint);
+
+        CutPower([Leader!]);
+
+        Assert.Empty(Findings);
+        Assert.Equal(3, Leader!.Connect().ReadAll(Topic).Count);
+    }
+
+    [Fact]
+    public void A_node_that_flushes_reports_nothing()
+    {
+        Write(nodes: 1, flushes: true, waitsForCheckpoint: true);
+
+        CutPower([First]);
+
+        Assert.Empty(Findings);
+    }
+
+    [Fact]
+    public void A_killed_process_has_lost_nothing_and_a_restart_ends_the_finding()
+    {
+        Write(nodes: 1, flushes: false, waitsForCheckpoint: true);
+        CutPower([First]);
+        Assert.NotEmpty(Findings);
+
+        First.Kill();
+        Start([First]);
+
+        Assert.Empty(Findings);
+    }
+
+    [Fact]
+    public void The_finding_ends_with_its_topic()
+    {
+        Write(nodes: 1, flushes: false, waitsForCheckpoint: true);
+        CutPower([First]);
+
+        First.Connect().DeleteTopic(Topic);
+
+        WaitFor(() => Findings.Length == 0);
+    }
+
+    [Fact]
+    public void The_finding_ends_after_a_day()
+    {
+        Write(nodes: 1, flushes: false, waitsForCheckpoint: true);
+        CutPower([First]);
+        Pass(TimeSpan.FromHours(23));
+        Assert.NotEmpty(Findings);
+
+        Pass(TimeSpan.FromHours(1));
+
+        Assert.Empty(Findings);
+    }
+
+    private void Write(int nodes, bool flushes, bool waitsForCheckpoint)
+    {
+        (string, string)[] settings =
+        [
+            (OwnSettings.FlushBeforeAck, flushes ? "true" : "false"),
+            ("replica.high.watermark.checkpoint.interval.ms", waitsForCheckpoint ? "1000" : "600000"),
+        ];
+        _cluster = new(nodes, seed: 1, properties: settings, rolesOf: static _ => ProcessRoles.Broker | ProcessRoles.Controller);
+        foreach (SteppedMember member in _cluster.Members) member.Start();
+        ClusterFixture.WaitForBrokers(_cluster);
+        First.Connect().CreateTopic(Topic, partitions: 1, (short)nodes);
+        WaitFor(() => Leader is not null);
+        foreach (string value in (string[])["a", "b", "c"])
+            Assert.Equal(0, Leader!.Connect().Produce(Topic, 0, Batches.Of(value)).ErrorCode);
+        _cluster.RunUntil(static () => false, maxMs: 2_500);
+    }
+
+    private void CutPower(IReadOnlyList<SteppedMember> members)
+    {
+        foreach (SteppedMember member in members) member.Crash(CrashPolicies.LoseUnsynced);
+        Start(members);
+    }
+
+    private void Start(IReadOnlyList<SteppedMember> members)
+    {
+        foreach (SteppedMember member in members) member.Start();
+        WaitFor(() => members.All(static one => one.IsServing)
+            && Leader?.Broker!.View.Image.Topics.Partition(Topic, 0)!.Isr.Length == _cluster.Size);
+        _cluster.RunUntil(static () => false, maxMs: 2_500);
+    }
+
+    private void Pass(TimeSpan time)
+    {
+        _cluster.Time.AdvanceMs((long)time.TotalMilliseconds);
+        _cluster.RunUntil(static () => false, maxMs: 2_500);
+    }
+
+    private void WaitFor(Func<bool> condition) => Assert.True(_cluster.RunUntil(condition), string.Join('\n', _cluster.Log.Lines));
+}
