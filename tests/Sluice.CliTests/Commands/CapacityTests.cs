@@ -17,10 +17,30 @@ public sealed class CapacityTests
     [InlineData("--retention 7d --disk 500GB", "brokers", "6")]
     [InlineData("--network 1MB/s", "brokers", "10")]
     [InlineData("--replication 1", "brokers", "1")]
+    [InlineData("--retention 1000s --replication 7", "disk of each", "3063151616")]
+    [InlineData("--retention 1000s --replication 7 --no-flush", "disk of each", "2962488320")]
+    [InlineData("--retention 1000s --replication 7 --disk 3000MB", "brokers for the disk", "8")]
+    [InlineData("--replication 1 --flush-time 0.1ms", "flushes of each", "2000")]
+    [InlineData("--replication 1 --flush-time 0.1ms", "journal writes of each", "8192000")]
+    [InlineData("--replication 1 --flush-time 10ms", "journal writes of each", "2457600")]
+    [InlineData("--replication 1 --flush-time 10ms", "disk writes of each", "4457600")]
+    [InlineData("--replication 1 --flush-time 10ms", "write IOPS of each", "118")]
+    [InlineData("--no-flush", "disk writes of each", "3000000")]
+    [InlineData("--no-flush", "write IOPS of each", "12")]
     public void The_estimate_is_the_same_as_by_hand(string flags, string what, string needed) =>
         Assert.Contains($"\n{what}\t{needed}\t", RunningCommand.Run(Megabyte + flags).Out, StringComparison.Ordinal);
 
+    [Fact]
+    public void A_large_batch_is_written_once_and_flushed_by_itself()
+    {
+        string plan = RunningCommand.Run("capacity --rate 1000/s --size 299929 --batch 1 --replication 1 --peak 1 --retention 1h").Out;
+
+        Assert.Contains("\nflushes of each\t1000\t", plan, StringComparison.Ordinal);
+        Assert.Contains("\ndisk writes of each\t300000000\t", plan, StringComparison.Ordinal);
+    }
+
     [Theory]
+    [InlineData("--flush-time 0")]
     [InlineData("--peak 0.5x")]
     [InlineData("--peak NaN")]
     [InlineData("--peak 1,5")]

@@ -17,6 +17,11 @@ internal sealed class CapacityCommand : FriendlyCommand
         Description = "Shows the monthly bill instead: of the plan with --rate, otherwise of a running cluster. The flags below imply it.",
     };
 
+    private readonly Option<bool> _noFlush = new("--no-flush")
+    {
+        Description = "Plans for topics that don't flush before they acknowledge (sluice.flush.before.ack=false).",
+    };
+
     private readonly Option<bool> _farConsumers = new("--far-consumers") { Description = "Consumers read from leaders in any zone." };
     private readonly Option<bool> _nearbyProducers = new("--nearby-producers")
     {
@@ -48,6 +53,8 @@ internal sealed class CapacityCommand : FriendlyCommand
         AddFlag("--consumer-rate", "N/s", "2000/s", "Records per second that one consumer handles.");
         AddFlag("--disk", "SIZE", "8TB", "The most disk space that a broker can have.");
         AddFlag("--network", "SIZE/s", "1250MB/s", "Bytes per second of a broker's network; 1 Gbit/s is 125MB/s.");
+        AddFlag("--flush-time", "Nms", "1ms", "How long a flush of a broker's disk takes, as 'sluice doctor' shows it.");
+        Add(_noFlush);
         Add(_cost);
         AddFlag("--zones", "N", "3", "Availability zones of brokers and clients.");
         foreach (Option option in (Option[])[_farConsumers, _nearbyProducers, _storeReplication, _sample, _prices]) Add(option);
@@ -66,7 +73,7 @@ internal sealed class CapacityCommand : FriendlyCommand
         Option<bool>[] switches = [_farConsumers, _nearbyProducers, _storeReplication];
         Option<string?>[] ofCluster = [Shared.BootstrapServer, Shared.Context, Shared.CommandConfig, _sample];
         string? planSwitch = Array.Find(switches, option => run.Get(option))?.Name;
-        string? planFlag = _flags.Keys.FirstOrDefault(flag => IsGiven(run, flag)) ?? planSwitch;
+        string? planFlag = _flags.Keys.FirstOrDefault(flag => IsGiven(run, flag)) ?? (run.Get(_noFlush) ? _noFlush.Name : planSwitch);
         string? clusterFlag = Array.Find(ofCluster, option => run.Get(option) is not null)?.Name;
         if (planFlag is not null && clusterFlag is not null)
             throw CommandFailedException.Usage($"{planFlag} is for a plan, and {clusterFlag} for a running cluster. Remove one of them.");
@@ -97,6 +104,7 @@ internal sealed class CapacityCommand : FriendlyCommand
             RecordsPerBatch = ReadCount(run, "--batch", 1),
             Groups = ReadCount(run, "--groups", 0),
             ConsumerRate = ReadNumber(run, "--consumer-rate", "/s", LeastNumber),
+            FlushTime = ReadFlushTime(run),
             BrokerDisk = ReadSize(run, "--disk"),
             BrokerNetwork = ReadSize(run, "--network", "/s"),
         };
@@ -109,6 +117,14 @@ internal sealed class CapacityCommand : FriendlyCommand
         if (!IsGiven(run, flag)) return null;
         TimeSpan local = InputText.ParseDuration(flag, Read(run, flag));
         return local <= retention ? local : throw Refuse(run, flag, "a time that is not longer than --retention");
+    }
+
+    /// <summary>Unlike other times, this one is usually a fraction of a millisecond.</summary>
+    private TimeSpan? ReadFlushTime(CommandRun run)
+    {
+        const string flag = "--flush-time";
+        if (!run.Get(_noFlush)) return TimeSpan.FromMilliseconds(ReadNumber(run, flag, "ms", LeastNumber));
+        return IsGiven(run, flag) ? throw CommandFailedException.Usage($"{flag} contradicts {_noFlush.Name}. Remove one of them.") : null;
     }
 
     private TimeSpan? ReadSample(CommandRun run)

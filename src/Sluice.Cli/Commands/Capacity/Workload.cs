@@ -19,6 +19,9 @@ internal sealed record Workload(double Rate, long RecordSize, TimeSpan Retention
 
     public required double ConsumerRate { get; init; }
 
+    /// <summary>How long a flush of a broker's disk takes, or null if acknowledgements don't wait for one.</summary>
+    public required TimeSpan? FlushTime { get; init; }
+
     public required long BrokerDisk { get; init; }
 
     public required long BrokerNetwork { get; init; }
