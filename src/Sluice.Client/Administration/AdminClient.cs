@@ -141,6 +141,9 @@ internal sealed class AdminClient : QuorumAdminClient, IAdminClient
         int broker, IReadOnlyDictionary<TopicPartition, string> directories, CancellationToken cancellationToken) =>
         _directories.AlterReplicaLogDirectoriesAsync(broker, directories, cancellationToken);
 
+    public Task<IReadOnlyList<AdminResult<int, IReadOnlyList<FlushTiming>>>> TimeFlushesAsync(
+        IEnumerable<int> brokers, CancellationToken cancellationToken) => _directories.TimeFlushesAsync(brokers, cancellationToken);
+
     public Task<IReadOnlyList<AdminResult<int, StorageDescription>>> DescribeStorageAsync(
         IEnumerable<int> brokers, CancellationToken cancellationToken) => _directories.DescribeStorageAsync(brokers, cancellationToken);
 

@@ -89,6 +89,11 @@ internal static class AdminErrors
         "SLU4022",
         $"Broker {broker} can't look for damage or repair it. That needs Sluice 0.3 or later; Apache Kafka doesn't have it.");
 
+    public static Error CannotTimeFlushes(int broker) => new(
+        ErrorCode.UnsupportedVersion,
+        "SLU4022",
+        $"Broker {broker} can't time a flush, because it is Apache Kafka or Sluice before 0.7.");
+
     public static KafkaException TooFewPartitions(string topic, int count, int wanted) => new(new Error(
         ErrorCode.InvalidPartitions,
         TooFewPartitionsId,

@@ -76,6 +76,34 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
         }
     }
 
+    public Task<IReadOnlyList<AdminResult<int, IReadOnlyList<FlushTiming>>>> TimeFlushesAsync(
+        IEnumerable<int> brokers, CancellationToken cancellationToken)
+    {
+        var request = new DescribeLogDirsRequest { Topics = [], TimesFlushes = true };
+        return calls.RunForEachAsync(
+            brokers,
+            (open, token) => SendAsync<DescribeLogDirsResponse, AdminResult<int, IReadOnlyList<FlushTiming>>>(
+                open, ApiKey.DescribeLogDirs, request, ReadFlushes, static (broker, error) => new(broker, null, error), token),
+            cancellationToken);
+    }
+
+    private static AdminResult<int, IReadOnlyList<FlushTiming>> ReadFlushes(int broker, DescribeLogDirsResponse response)
+    {
+        if (AdminErrors.OfBroker($"time a flush on broker {broker}", response.ErrorCode) is { } error) return new(broker, null, error);
+        if (response.Flushes.Count == 0) return new(broker, null, AdminErrors.CannotTimeFlushes(broker));
+        return new(broker, [.. response.Flushes.Select(ReadOne)]);
+
+        FlushTiming ReadOne(DescribeLogDirsResponseFlush flush)
+        {
+            bool hasTime = flush.MedianMicros is >= 0 and <= int.MaxValue;
+            return new FlushTiming(flush.LogDir, hasTime ? TimeSpan.FromMicroseconds(flush.MedianMicros) : null)
+            {
+                Failure = hasTime ? null : flush.Failure,
+                IsBeforeAck = response.FlushesBeforeAck,
+            };
+        }
+    }
+
     private async Task<IEnumerable<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeAsync(
         IReadOnlyList<int> brokers, DescribeLogDirsRequest request, HashSet<TopicPartition>? only, CancellationToken cancellationToken)
     {

@@ -6,6 +6,7 @@ request DescribeLogDirs key 35 v1-5 flexible v2+
   IncludeTraffic  bool  v2+ tag10180  # only Sluice
   IncludeStorage  bool  v2+ tag21324  # only Sluice
   IncludeTiered   bool  v2+ tag21325  # only Sluice
+  TimesFlushes    bool  v2+ tag21360  # only Sluice; the response then has only Flushes and FlushesBeforeAck
 
 response DescribeLogDirs key 35 v1-5 flexible v2+
   ThrottleTimeMs  int32
@@ -79,3 +80,8 @@ response DescribeLogDirs key 35 v1-5 flexible v2+
     Count           int64
     LastRefusedMs   int64
   HasMoreRefusedClients  bool  v2+ tag21351  # likewise
+  Flushes  []Flush  v2+ tag21360  # only Sluice, and only if the request has TimesFlushes
+    LogDir        string
+    MedianMicros  int64  =-1
+    Failure       string  # why there is no time
+  FlushesBeforeAck  bool  v2+ tag21361  # likewise

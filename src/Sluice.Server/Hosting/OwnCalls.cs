@@ -123,6 +123,10 @@ internal static class OwnCalls
         new("show tiered sizes", ApiKey.DescribeLogDirs, "IncludeTiered TieredSize DeletedBytes", [Request(Describe, Cluster)]),
         new("show a broker's state", ApiKey.DescribeLogDirs, "IncludeStorage Storage DeletedBytes Usage SluiceVersion HeldLetters "
             + "GroupsWithoutLetters RefusedClients HasMoreRefusedClients", [Request(Describe, Cluster)]),
+        new("time a flush", ApiKey.DescribeLogDirs, "TimesFlushes Flushes FlushesBeforeAck", [Request(Describe, Cluster)])
+        {
+            Route = To<TimeFlushesHandler, DescribeLogDirsRequest>(static request => request.TimesFlushes),
+        },
         new("forward a user's groups", ApiKey.Envelope, "DefaultPrincipalData.Groups DefaultPrincipalData.IsEmail", OfNodes),
         new("show who uses a topic", ApiKey.DescribeProducers, "ActivityOfTopic Activity", [Each(Read, Topic), Each(Describe, Cluster)]),
         new("find the end of a held topic", ApiKey.DescribeProducers, "HoldToken HeldEnd", [Each(Read, Topic)]),

@@ -19,6 +19,7 @@ internal static class ReplicaApis
             new AlterReplicaLogDirsHandler(directories, parts.Mover, pool.Requests),
             new ListScheduledHandler(() => parts.Schedules),
             new RepairHandler(parts.Repairs, parts.Scrubber),
+            new TimeFlushesHandler(directories, parts.Seams),
             new DescribeLogDirsHandler(
                 directories, parts.Housekeeping.Spaces, storage, parts.Sharing.Letters, () => parts.Network.Loops, parts.Traffic, pool),
         ];

@@ -40,6 +40,7 @@ internal static class DataFiles
         new([".sluice_boot"], "on Linux, the machine's boot id", Loss: "After a kill, the next start assumes a power cut."),
         new([".ballast-N"], "holds space for a full disk, although its length may be 0", Loss: "A full disk has a smaller reserve."),
         new([".inode-probe"], "exists for a moment, to see whether files can be created", Loss: "Nothing happens."),
+        new([".flush-probe"], "exists for a moment, while `sluice doctor` times a flush", Loss: "Nothing happens."),
         new(["scrub-checkpoint"], "the position of the scrubber, in the first directory that works", Loss: "A new round begins."),
         new(["voter-promises"], "on a controller: its vote, and the length of its metadata log",
             Loss: "If the metadata log is damaged too, the controller can't tell what it has promised."),

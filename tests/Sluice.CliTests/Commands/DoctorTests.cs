@@ -117,6 +117,25 @@ public sealed class DoctorTests
         Assert.Equal(verdict, ClusterFindings.JudgeDirectory(1, directory).Verdict.ToString());
     }
 
+    [Theory]
+    [InlineData(123, true, "takes 0.12 ms, so a producer that awaits each record gets at most 8,100 a second.", false)]
+    [InlineData(0, true, "takes 0.001 ms", false)]
+    [InlineData(12_500, true, "at most 80 a second.", true)]
+    [InlineData(12_500, false, "The broker doesn't flush before it acknowledges.", false)]
+    public void Only_a_slow_flush_that_producers_wait_for_gets_advice(int micros, bool isBeforeAck, string message, bool hasAdvice)
+    {
+        Finding finding = FlushFindings.Judge(1, new FlushTiming("/data", TimeSpan.FromMicroseconds(micros)) { IsBeforeAck = isBeforeAck });
+        Assert.Contains(message, finding.Message, StringComparison.Ordinal);
+        Assert.Equal((hasAdvice ? Verdict.Warning : Verdict.Ok, hasAdvice), (finding.Verdict, finding.Remedy is not null));
+    }
+
+    [Fact]
+    public void A_flush_that_could_not_be_timed_is_a_warning_with_its_reason()
+    {
+        Finding finding = FlushFindings.Judge(1, new FlushTiming("/data", Median: null) { Failure = "No space" });
+        Assert.Equal((Verdict.Warning, "No flush could be timed on /data of broker 1. No space."), (finding.Verdict, finding.Message));
+    }
+
     private static MetadataQuorum CreateQuorum(params DateTimeOffset?[] caughtUp) =>
         new(1, 1, 0, [.. caughtUp.Select(static (time, i) => new QuorumNode(i + 1, default, 0) { LastCaughtUp = time })], []);
 }

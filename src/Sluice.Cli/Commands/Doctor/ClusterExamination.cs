@@ -49,6 +49,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             ShowAsync(health, static found => ClusterFindings.ShowMoves(found.Report, found.Snapshot)),
             ShowAsync(health, static found => ClusterFindings.ShowDeleted(found.Report, found.Snapshot)),
             .. unfenced.Zip(probes, CheckDisksAsync),
+            .. unfenced.Zip(probes, CheckFlushesAsync),
             .. unfenced.Select(broker => CheckThreadsAsync(broker, health)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Storage)),
             ShowAsync(health, static found => ClusterFindings.Show(found.Report, HealthArea.Clients)),
@@ -128,6 +129,15 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             var described = await admin.Through(broker).DescribeReplicaLogDirectoriesAsync([broker.Id], [], deadline);
             return [.. described[0].EnsureSuccess().Select(directory => ClusterFindings.JudgeDirectory(broker.Id, directory))];
         });
+    }
+
+    /// <summary>A broker that doesn't respond is a problem of other checks, and a missing figure hurts no client.</summary>
+    private async Task<Finding[]> CheckFlushesAsync(BrokerDescription broker, Task<ProbedPort> probe)
+    {
+        if ((await probe).Kind != PortKind.Broker) return [];
+        Finding[] findings = await CheckAsync(FlushFindings.Check, LookAtLog, async (admin, deadline) =>
+            FlushFindings.Judge((await admin.Through(broker).TimeFlushesAsync([broker.Id], deadline))[0]));
+        return [.. findings.Select(static one => one.Verdict == Verdict.Problem ? one with { Verdict = Verdict.Warning } : one)];
     }
 
     /// <summary>Other checks report a broker that does not respond.</summary>

@@ -35,7 +35,8 @@ internal sealed class DoctorCommand : FriendlyCommand
         Add(_prices);
         Add(new MigrateCommand());
         SetAction(static _ => { }); // Without an action, the parser would demand a subcommand.
-        Remarks = "It changes nothing. The exit code is 0 if there are at most warnings (!), 2 for wrong settings,\n"
+        Remarks = "It changes nothing. To time a flush, each broker briefly writes a small file in each log directory.\n"
+            + "The exit code is 0 if there are at most warnings (!), 2 for wrong settings,\n"
             + "4 if authentication or a certificate fails, 5 if no broker can be reached, and 1 for other problems (✘).";
         Examples =
         [

@@ -98,6 +98,13 @@ public interface IPartitionAdmin
         int broker, IReadOnlyDictionary<TopicPartition, string> directories, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Lets brokers time a flush on each of their log directories that is online. That takes up to two seconds. Apache Kafka and Sluice
+    /// before 0.7 get the error <see cref="ErrorCode.UnsupportedVersion"/>.
+    /// </summary>
+    Task<IReadOnlyList<AdminResult<int, IReadOnlyList<FlushTiming>>>> TimeFlushesAsync(
+        IEnumerable<int> brokers, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    /// <summary>
     /// Returns the damage of brokers, and what else is wrong with their storage. This and the next three methods need Sluice 0.3. Other
     /// brokers get the error <see cref="ErrorCode.UnsupportedVersion"/>.
     /// </summary>

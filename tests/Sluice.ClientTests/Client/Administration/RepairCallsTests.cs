@@ -18,6 +18,7 @@ public sealed class RepairCallsTests
         return ScriptedAdmin.RunAsync(brokers, static async admin =>
         {
             Assert.Equal("SLU4022", (await admin.DescribeStorageAsync([0]))[0].Error?.Id);
+            Assert.Equal("SLU4022", (await admin.TimeFlushesAsync([0]))[0].Error?.Id);
             Assert.Equal("SLU4022", (await admin.StartScrubAsync([0], new Uuid(1, 1)))[0].Error?.Id);
             Assert.Equal("SLU4022", (await admin.AcceptLossAsync([0], new TopicPartition("a", 0)))[0].Error?.Id);
         });

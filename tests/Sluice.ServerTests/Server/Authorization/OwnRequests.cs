@@ -43,6 +43,7 @@ internal static class OwnRequests
         "show traffic" => new DescribeLogDirsRequest { IncludeTraffic = true },
         "show tiered sizes" => new DescribeLogDirsRequest { IncludeTiered = true },
         "show a broker's state" => new DescribeLogDirsRequest { IncludeStorage = true },
+        "time a flush" => new DescribeLogDirsRequest { TimesFlushes = true },
         "forward a user's groups" => new EnvelopeRequest(),
         "show who uses a topic" => new DescribeProducersRequest { ActivityOfTopic = "t" },
         "list scheduled records" =>
