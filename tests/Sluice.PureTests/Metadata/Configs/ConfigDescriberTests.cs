@@ -58,7 +58,7 @@ public sealed class ConfigDescriberTests
         BrokerConfigLayers layers =
             Layers([("1", "later.key", "1")], ("nosuch.key", "1"), ("node.id", "1"), ("ssl.key.password", "secret"));
         Dictionary<string, ConfigEntry> entries = ConfigDescriber.Broker(layers, null).ToDictionary(entry => entry.Name);
-        Assert.Equal(350 + 2, entries.Count);
+        Assert.Equal(351 + 2, entries.Count);
         ConfigEntry unknown = entries["nosuch.key"];
         Assert.Equal((null, SettingType.Unknown, true, true), (unknown.Value, unknown.Type, unknown.IsReadOnly, unknown.IsSensitive));
         Assert.Equal([new ConfigSynonym("later.key", null, ConfigSource.DynamicBroker)], entries["later.key"].Synonyms);
