@@ -136,6 +136,9 @@ public sealed class LostEndTests
         _cluster = new(nodes, seed: 1, properties: settings, rolesOf: static _ => ProcessRoles.Broker | ProcessRoles.Controller);
         foreach (SteppedMember member in _cluster.Members) member.Start();
         ClusterFixture.WaitForBrokers(_cluster);
+
+        // A checkpoint that flushed the whole volume for the new folder would save the records too.
+        foreach (SteppedMember member in _cluster.Members) member.Disk.MinFoldersToFlushAll = int.MaxValue;
         First.Connect().CreateTopic(Topic, partitions: 1, (short)nodes);
         WaitFor(() => Leader is not null);
         foreach (string value in (string[])["a", "b", "c"])
