@@ -17,7 +17,7 @@ public sealed class CapacityTests
     [InlineData("--retention 7d --disk 500GB", "brokers", "6")]
     [InlineData("--network 1MB/s", "brokers", "10")]
     [InlineData("--replication 1", "brokers", "1")]
-    [InlineData("--retention 1000s --replication 7", "disk of each", "3063151616")]
+    [InlineData("--retention 1000s --replication 7", "disk of each", "3130260480")]
     [InlineData("--retention 1000s --replication 7 --no-flush", "disk of each", "2962488320")]
     [InlineData("--retention 1000s --replication 7 --disk 3000MB", "brokers for the disk", "8")]
     [InlineData("--replication 1 --flush-time 0.1ms", "flushes of each", "2000")]

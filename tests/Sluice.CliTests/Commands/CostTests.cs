@@ -26,7 +26,7 @@ public sealed class CostTests
     [InlineData("--nearby-producers", "produce between zones", 0)]
     [InlineData("--zones 2", "replication between zones", 205.31)]
     [InlineData("--zones 1 --price disk=0", "total", 0)]
-    [InlineData("--price disk=0.7 --local-retention 1024s", "disks", 21.28)]
+    [InlineData("--price disk=0.7 --local-retention 1024s", "disks", 21.47)]
     [InlineData("--price disk=0.7 --local-retention 1024s --no-flush", "disks", 21)]
     [InlineData("--cost --local-retention 3h", "tiered storage", 40.75)]
     [InlineData("--store-replication", "replication between zones", 0)]

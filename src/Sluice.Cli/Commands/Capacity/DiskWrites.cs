@@ -10,8 +10,8 @@ namespace Sluice.Cli.Commands.Capacity;
 /// <param name="FlushTime">How long a flush takes, or null if acknowledgements don't wait for one.</param>
 internal sealed record DiskWrites(double Batches, double BatchBytes, TimeSpan? FlushTime)
 {
-    /// <summary>The journal of a log directory has up to three files of 32 MiB.</summary>
-    public const double MostJournalBytes = 3 * (32 << 20);
+    /// <summary>A busy journal has two files of 32 MiB, and reserves up to 48 MiB behind each for a replay.</summary>
+    public const double MostJournalBytes = 2 * ((32 + 48) << 20);
 
     /// <summary>Each flush of the journal is padded to whole blocks.</summary>
     private const double BlockBytes = 4 << 10;

@@ -4,7 +4,6 @@ using Sluice.Base.Lanes;
 using Sluice.Metadata.Health;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
-using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas.Background;
@@ -44,7 +43,7 @@ internal sealed class LogFlusher
     public void RequestFlush(Partition partition)
     {
         if (!partition.TryRequestFlush()) return;
-        if (CanShare(partition)) _shared.Add([partition]);
+        if (partition.CanShareFlush) _shared.Add([partition]);
         else FlushAlone(partition);
     }
 
@@ -57,7 +56,7 @@ internal sealed class LogFlusher
         for (int i = 0; i < all.Length; i++)
         {
             if (all[i].Directory != _directory || !all[i].TryRequestFlush()) continue;
-            if (!CanShare(all[i]))
+            if (!all[i].CanShareFlush)
             {
                 FlushAlone(all[i]);
                 continue;
@@ -99,13 +98,6 @@ internal sealed class LogFlusher
         foreach (FlushLane lane in _lanes) scheduler.Stop(lane.Lane);
         scheduler.Stop(_shared.Lane);
         scheduler.Stop(_shared.RetiringLane);
-    }
-
-    private bool CanShare(Partition partition)
-    {
-        if (partition.Log is not { } log) return false;
-        using var held = log.Lock.EnterScope();
-        return LogTail.Of(log.State) is not null;
     }
 
     private void FlushAlone(Partition partition) => LaneOf(partition).Post(partition);

@@ -15,6 +15,7 @@ public sealed class CopiedBatchTests : TieredCluster
         Start(1);
         Client.CreateTopic("few");
         Client.CreateTopic("many");
+        Client.Produce("t", 0, Batches.Of("a")); // The first small batch makes the buffers of the journal.
         byte[] gaps = [.. Enumerable.Range(0, 10_000).SelectMany(static i => CopiedBatches.CreateGap(i, 1))];
         long few = Measure("few", Batches.Of(new string('a', gaps.Length)));
 
