@@ -9,9 +9,13 @@ internal sealed record JavaConsumerCell(string Name) : Cell(Name)
     public static IEnumerable<JavaConsumerCell> All =>
     [
         new("read-paced-cold") { Title = "Java reads 100 MB/s from the disk", IsCold = true },
+        new("read-paced-cold-4") { IsCold = true, Consumers = 4 },
         new("read-paced-cached") { Title = "Java reads 100 MB/s from the page cache" },
         new("read-paced-tls") { Title = "TLS: Java reads 100 MB/s", HasTls = true },
     ];
+
+    /// <summary>A single consumer is the most expensive case, because the server wakes up for it alone.</summary>
+    public int Consumers { get; private init; } = 1;
 
     /// <summary>True if the page cache of the log is emptied before each run.</summary>
     public bool IsCold { get; private init; }

@@ -10,7 +10,6 @@ namespace Sluice.Load.Cells;
 /// <summary>Runs a <see cref="JavaConsumerCell"/>. Each run reads the same topic with new consumers, which connect before it.</summary>
 internal sealed class JavaConsumerWorkload(JavaConsumerCell cell, Server server, RunPlace place) : IWorkload
 {
-    private const int Consumers = 4;
     private const int Partitions = 8;
     private const int BatchBytes = 64 << 10;
     private const int BatchesPerPartition = 512;
@@ -43,7 +42,7 @@ internal sealed class JavaConsumerWorkload(JavaConsumerCell cell, Server server,
 
     public void Prepare()
     {
-        _java.Ask($"open\t{SettingsFile}\t{_topic.Name}\t{Partitions}\t{Consumers}");
+        _java.Ask($"open\t{SettingsFile}\t{_topic.Name}\t{Partitions}\t{cell.Consumers}");
         if (!cell.IsCold) return;
         LogCache.Drop(server, _topic.Name);
         MemoryBacking.Back(place.Directory, (long)Partitions * BatchesPerPartition * BatchBytes);
