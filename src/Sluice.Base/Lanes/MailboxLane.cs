@@ -82,6 +82,9 @@ internal abstract class MailboxLane(
     /// <summary>How many of the last events belong to the same peer as the very last one, without another in between.</summary>
     protected long EventsOfOnePeer { get; private set; }
 
+    /// <summary>True if the last step that had work has run mail.</summary>
+    protected bool HadMail { get; private set; }
+
     /// <summary>Work was added to the mailbox. Runs on the thread that posted it, and wakes the lane if it sleeps.</summary>
     protected abstract void OnMailArrived();
 
@@ -98,7 +101,8 @@ internal abstract class MailboxLane(
         if (ready == 0 && !HasMail && !OwnerHasWork && _wheel.NextDue > _now) return false;
         _nowMs = Clock.NowMs(time);
         RunReady(ready);
-        if (HasMail) RunMail();
+        HadMail = HasMail;
+        if (HadMail) RunMail();
         RunTimers();
         try
         {

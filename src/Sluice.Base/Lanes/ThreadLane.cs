@@ -64,7 +64,7 @@ internal sealed class ThreadLane : MailboxLane
         Volatile.Write(ref _threadId, Environment.CurrentManagedThreadId);
         if (Settings.Yields) ProcessCalls.AskForLongSlices();
         _cpuClock = ThreadClock.OfCurrentThread();
-        var spin = new SpinGovernor(Settings.SpinNs);
+        var spin = new SpinGovernor(Settings.SpinNs, Settings.WakeNs ?? Settings.SpinNs);
         while (!_stopped)
         {
             Instant fresh = Clock.Now(_time);
@@ -72,7 +72,6 @@ internal sealed class ThreadLane : MailboxLane
             long timeoutNs = OwnerHasWork || HasMail || spin.IsSpinning(fresh) ? 0 : WaitNs(fresh);
             if (timeoutNs != 0)
             {
-                spin.OnSleep();
                 Volatile.Write(ref _sleeping, 1);
                 Interlocked.MemoryBarrier();
                 if (HasMail || _stopped) timeoutNs = 0;
@@ -82,7 +81,7 @@ internal sealed class ThreadLane : MailboxLane
             Volatile.Write(ref _sleeping, 0);
             if (!busy) spin.OnIdleStep();
             else if (EventsOfOnePeer < SpinGovernor.MinEventsOfOnePeer) spin.OnManyPeers();
-            else spin.OnWork(timeoutNs == 0 ? 0 : Math.Max(1, Now.Nanoseconds - fresh.Nanoseconds));
+            else spin.OnWork(Now, HadMail);
         }
 
         _cpuClock = null;

@@ -45,7 +45,10 @@ internal sealed class NodeNetwork
         ApiTable table = ServedApis.Table(parts, directories, FetchSessions, ClientTelemetry, Pool);
         Quotas = new QuotaMeters(settings.Quotas, seams.Scheduler.Time, accounts.QuotaMeters);
         var heap = new HeapGuard(seams);
-        var lane = new LaneSettings("", MailboxCapacity: 65_536, SpinNs: settings.Network.SpinUs * 1000);
+        var lane = new LaneSettings("", MailboxCapacity: 65_536, SpinNs: settings.Network.SpinUs * 1000)
+        {
+            WakeNs = settings.Network.WakeUs * 1000,
+        };
         for (int i = 0; i < loops.Length; i++)
         {
             var state = new LoopState(parts.RequestFlushes, maxPlainBytes, accounts.WaitingFetches, seams.Scheduler.Time, loops.Length);

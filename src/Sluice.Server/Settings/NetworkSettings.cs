@@ -39,6 +39,12 @@ public sealed record NetworkSettings
     /// </summary>
     public required long SpinUs { get; init; }
 
+    /// <summary>
+    /// The mean wait up to which spinning pays: about what it takes to wake a thread in a virtual machine. It is null if
+    /// <c>sluice.network.spin.us</c> is set, because the operator has then said how long a wait is worth the processor's time.
+    /// </summary>
+    internal long? WakeUs { get; init; }
+
     internal static NetworkSettings Read(SettingReader settings, ListenerSettings listeners) => new()
     {
         NetworkThreads = settings.Int("num.network.threads"),
@@ -53,5 +59,6 @@ public sealed record NetworkSettings
         Transport = OwnSettings.Choose(settings, OwnSettings.Transport, OwnSettings.Epoll, OwnSettings.Sockets),
         SpinUs = listeners.BrokerListeners.Any(static one => one.Protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl)
             && !settings.IsSet(OwnSettings.SpinUs) ? 0 : settings.Long(OwnSettings.SpinUs),
+        WakeUs = settings.IsSet(OwnSettings.SpinUs) ? null : 25,
     };
 }

@@ -7,77 +7,103 @@ namespace Sluice.Tests.Base.Lanes;
 public sealed class SpinGovernorTests
 {
     private const long SpinNs = 50_000;
+    private const long WakeNs = 25_000;
+    private const long SoonNs = 10_000;
+    private const long LateNs = 40_000;
+    private const long NeverNs = 900_000;
+
+    private SpinGovernor _governor = new(SpinNs, WakeNs);
+    private long _nowNs;
 
     [Fact]
     public void A_lane_spins_after_work_and_then_sleeps()
     {
-        var spin = new SpinGovernor(SpinNs);
-        Assert.False(spin.IsSpinning(At(0)));
-        spin.OnWork(sleptNs: 0);
-        Assert.True(spin.IsSpinning(At(10_000)));
-        Assert.True(spin.IsSpinning(At(59_000)));
-        Assert.False(spin.IsSpinning(At(61_000)));
+        Assert.False(_governor.IsSpinning(new Instant(0)));
+        _governor.OnWork(new Instant(0), hadMail: false);
+        Assert.True(_governor.IsSpinning(new Instant(10_000)));
+        _governor.OnIdleStep();
+        Assert.True(_governor.IsSpinning(new Instant(59_000)));
+        Assert.False(_governor.IsSpinning(new Instant(61_000)));
     }
 
     [Fact]
     public void Without_a_setting_it_never_spins()
     {
-        var spin = new SpinGovernor(0);
-        spin.OnWork(sleptNs: 0);
-        Assert.False(spin.IsSpinning(At(0)));
+        _governor = new SpinGovernor(0, WakeNs);
+        Assert.Equal(0, CountSpins(1_000, SoonNs));
     }
 
     [Fact]
     public void A_lane_stops_spinning_when_several_others_send_work()
     {
-        var spin = new SpinGovernor(SpinNs);
-        spin.OnWork(sleptNs: 0);
-        Assert.True(spin.IsSpinning(At(1_000)));
-        spin.OnManyPeers();
-        Assert.False(spin.IsSpinning(At(2_000)));
+        Assert.True(WorkThenWait(SoonNs));
+        _governor.OnManyPeers();
+        Assert.False(_governor.IsSpinning(new Instant(_nowNs)));
     }
 
     [Fact]
-    public void After_spinning_in_vain_a_lane_sleeps_at_once_for_a_while()
+    public void Events_that_arrive_soon_keep_a_lane_spinning() => Assert.Equal(1_000, CountSpins(1_000, SoonNs));
+
+    [Fact]
+    public void After_spinning_in_vain_a_lane_sleeps_at_once_for_a_while() => Assert.InRange(CountSpins(1_000, NeverNs), 2, 30);
+
+    [Fact]
+    public void A_lane_seldom_spins_for_events_that_take_longer_than_a_wake_up() => Assert.InRange(CountSpins(1_000, LateNs), 2, 60);
+
+    [Fact]
+    public void A_lane_for_which_a_wake_up_costs_a_whole_spin_goes_on_spinning_for_late_events()
     {
-        var spin = new SpinGovernor(SpinNs);
+        _governor = new SpinGovernor(SpinNs, wakeNs: SpinNs);
+        Assert.Equal(1_000, CountSpins(1_000, LateNs));
+    }
+
+    [Fact]
+    public void An_early_event_does_not_excuse_a_useless_spin_after_each()
+    {
         int spins = 0;
-        for (int i = 0; i < 1_000; i++) spins += WorkThenNothing(ref spin, i * 1_000_000L, sleptNs: 900_000) ? 1 : 0;
-        Assert.InRange(spins, 2, 30);
+        for (int i = 0; i < 500; i++) spins += CountSpins(1, SoonNs) + CountSpins(1, NeverNs);
+        Assert.InRange(spins, 2, 60);
     }
 
     [Fact]
-    public void An_event_soon_after_falling_asleep_makes_the_lane_spin_again()
+    public void A_rare_pause_does_not_stop_a_lane_from_spinning()
     {
-        var spin = new SpinGovernor(SpinNs);
-        for (int i = 0; i < 100; i++) WorkThenNothing(ref spin, i * 1_000_000L, sleptNs: 900_000);
-
-        spin.OnWork(sleptNs: 20_000);
-
-        Assert.True(spin.IsSpinning(At(200_000_000)));
+        for (int i = 0; i < 20; i++) Assert.Equal(51, CountSpins(50, SoonNs) + CountSpins(1, NeverNs));
     }
 
     [Fact]
-    public void Events_that_arrive_while_a_lane_spins_keep_it_spinning()
+    public void A_lane_spins_again_when_events_arrive_soon_again()
     {
-        var spin = new SpinGovernor(SpinNs);
-        spin.OnWork(sleptNs: 0);
-        for (int i = 0; i < 100; i++)
+        CountSpins(1_000, NeverNs);
+        CountSpins(64, SoonNs);
+        Assert.Equal(100, CountSpins(100, SoonNs));
+    }
+
+    [Fact]
+    public void A_lane_sleeps_during_each_flush_and_spins_for_the_request_that_follows_it()
+    {
+        (int forFlushes, int forRequests) = (0, 0);
+        for (int i = 0; i < 1_000; i++)
         {
-            Assert.True(spin.IsSpinning(At(i * 30_000L)));
-            spin.OnIdleStep();
-            spin.OnWork(sleptNs: 0);
+            if (WorkThenWait(NeverNs)) forFlushes++;
+            if (WorkThenWait(SoonNs, hadMail: true)) forRequests++;
         }
+
+        Assert.InRange(forFlushes, 2, 30);
+        Assert.Equal(1_000, forRequests);
     }
 
-    private static bool WorkThenNothing(ref SpinGovernor spin, long atNs, long sleptNs)
+    private int CountSpins(int events, long gapNs) => Enumerable.Range(0, events).Count(_ => WorkThenWait(gapNs));
+
+    /// <summary>Runs a step with work, and the idle ones until the next event. Returns true if the lane has spun.</summary>
+    private bool WorkThenWait(long gapNs, bool hadMail = false)
     {
-        spin.OnWork(sleptNs);
-        bool spun = spin.IsSpinning(At(atNs));
-        if (spun) spin.OnIdleStep();
-        if (!spin.IsSpinning(At(atNs + SpinNs))) spin.OnSleep();
-        return spun;
+        _governor.OnWork(new Instant(_nowNs), hadMail);
+        bool spins = _governor.IsSpinning(new Instant(_nowNs));
+        _nowNs += gapNs;
+        if (!spins) return false;
+        _governor.OnIdleStep();
+        Assert.Equal(gapNs < SpinNs, _governor.IsSpinning(new Instant(_nowNs)));
+        return true;
     }
-
-    private static Instant At(long ns) => new(ns);
 }
