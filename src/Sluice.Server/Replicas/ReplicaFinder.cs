@@ -126,7 +126,10 @@ internal sealed class ReplicaFinder(
         }
         else if (topicId is null && IsEmpty(entry))
         {
-            DeleteEmpty(entry);
+            // The mount point of a volume that is not mounted yet is empty too, and the only copy of the records may be there.
+            bool isAwaited = BelongsHere(partition) && HadRecords(partition)
+                && !LogDirectoryChooser.OthersHaveRecords(image.Topics.Partition(partition.Topic, partition.Partition)!, services.NodeId);
+            if (!isAwaited) DeleteEmpty(entry);
         }
         else if (topicId is null && BelongsHere(partition) && WasFlushed(partition))
         {

@@ -9,8 +9,8 @@ namespace Sluice.Storage.Journal;
 /// <summary>
 /// Lets an active segment use the journal. <b>A journal entry counts only until its ticket is revoked, and a ticket lasts only while its
 /// segment is active and does nothing but grow.</b> So no entry can undo a later change.
-/// <para>The log's writer revokes the ticket before it rolls, truncates, moves, renames or closes the log. Compaction, repairs and
-/// retention change only rolled segments. A ticket costs no I/O until it is revoked while the journal has entries with it.</para>
+/// <para>The log's writer revokes the ticket before it truncates, moves, renames or closes the log. A roll only ends the ticket, because no
+/// replay changes a segment that has a successor. Compaction, repairs and retention change only such segments.</para>
 /// </summary>
 internal sealed class JournalTicket(LogState state, FlushJournal journal, ulong id)
 {
@@ -58,11 +58,32 @@ internal sealed class JournalTicket(LogState state, FlushJournal journal, ulong 
     /// <param name="isDeleted">True if the records are not needed any more. The caller then flushes the log directory.</param>
     public static void Revoke(LogState state, bool isDeleted = false)
     {
-        if (state.Ticket is not { } ticket) return;
+        End(state, isDeleted);
+        if (state.EndedTickets is not { } ended) return;
+        StopOnFailure(state, () =>
+        {
+            foreach (JournalTicket ticket in ended) ticket.WriteRevocation();
+            if (!isDeleted) state.Directory.Disk.SyncDirectory(state.Directory.Path);
+        });
+        state.EndedTickets = null;
+    }
+
+    /// <summary>Writer: makes the log independent of the journal, and leaves its entries. Throws <see cref="DiskException"/>.</summary>
+    public static void End(LogState state, bool isDeleted = false)
+    {
+        JournalTicket? ticket = state.Ticket;
         using (state.Lock.EnterScope()) state.Ticket = null;
 
         // From here on, no flush takes the ticket. One that has taken it before has set its last file.
-        if (ticket.HasEntries) ticket.VoidEntries(isDeleted);
+        if (ticket is { HasEntries: true })
+        {
+            (state.EndedTickets ??= []).Add(ticket);
+            if (!isDeleted) StopOnFailure(state, () => ticket.Settle(ticket.BeginSettling(AtomicFile.StageSuffix)));
+            ticket._isSettled = true;
+        }
+
+        state.EndedTickets?.RemoveAll(static ended => !ended.HasEntries);
+        if (state.EndedTickets is []) state.EndedTickets = null;
     }
 
     /// <summary>Under the log's lock: a flush has ended. Two flushes may end in either order.</summary>
@@ -78,7 +99,7 @@ internal sealed class JournalTicket(LogState state, FlushJournal journal, ulong 
         return LogFlush.BeginSettling(state, Segment, epochStage);
     }
 
-    /// <summary>Runs such a flush, unless a revocation has done so. Throws <see cref="DiskException"/>.</summary>
+    /// <summary>Runs such a flush, unless the log's writer has done so. Throws <see cref="DiskException"/>.</summary>
     public void Settle(FlushWork flush, bool isVolumeFlushed = false)
     {
         if (_isSettled) return;
@@ -88,18 +109,18 @@ internal sealed class JournalTicket(LogState state, FlushJournal journal, ulong 
         if (!_isSettled) LogFlush.Complete(state, flush);
     }
 
-    private void VoidEntries(bool isDeleted)
+    private void WriteRevocation() => journal.WriteRevocation(this);
+
+    /// <summary>After a failure, the entries may still count, so the log must not change any more.</summary>
+    private static void StopOnFailure(LogState state, Action step)
     {
         try
         {
-            if (!isDeleted) Settle(BeginSettling(AtomicFile.StageSuffix));
-            _isSettled = true;
-            journal.WriteRevocation(this);
-            if (!isDeleted) state.Directory.Disk.SyncDirectory(state.Directory.Path);
+            step();
         }
         catch (DiskException failure)
         {
-            state.Directory.TakeOffline(failure); // The entries may still count, so the log must not change any more.
+            state.Directory.TakeOffline(failure);
             throw;
         }
     }

@@ -59,7 +59,7 @@ internal sealed class LogAppender(LogState state)
                 {
                     // A follower of a compacted log may continue at a later offset. But a gap between segments looks like a loss.
                     bool isNear = batch.LastOffset - _nextOffset <= int.MaxValue;
-                    LogRoll.Roll(state, isNear ? _nextOffset : batch.BaseOffset, nowMs);
+                    LogRoll.Roll(state, isNear ? _nextOffset : batch.BaseOffset, nowMs, isFlushNext: state.Settings.FlushBeforeAck);
                 }
 
                 Stage(ref batch, origin, nowMs);

@@ -274,7 +274,7 @@ public sealed partial class LogDirectory : IDisposable
     {
         if (new BootFile(disk, path).IsCurrent()) return false;
         using var journal = new JournalContents(disk, path);
-        journal.Read(static _ => true, () => [folder]);
+        journal.Read(() => [folder]);
         return journal.Entries.Keys.Any(one => one.Folder == System.IO.Path.GetFileName(folder) && !journal.IsRevoked(one.Ticket));
     }
 

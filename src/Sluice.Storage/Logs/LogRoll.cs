@@ -8,8 +8,7 @@ namespace Sluice.Storage.Logs;
 
 /// <summary>
 /// Ends the active segment and begins the next. Called by the log's writer. The old segment is usually flushed later. If it ends at the
-/// recovery point, it is flushed here: the checkpoint may have that offset already, so after a power cut the next start would trust
-/// indexes that never reached the disk.
+/// recovery point and no flush follows, its indexes are flushed here. Until they are, a start scans the segment.
 /// </summary>
 internal static class LogRoll
 {
@@ -34,9 +33,13 @@ internal static class LogRoll
         }
     }
 
-    public static void Roll(LogState state, long baseOffset, long nowMs)
+    /// <param name="state">The log.</param>
+    /// <param name="baseOffset">That of the next segment.</param>
+    /// <param name="nowMs">The current time.</param>
+    /// <param name="isFlushNext">True if a flush follows on another lane. Appends to other logs may wait for the writer's lane.</param>
+    public static void Roll(LogState state, long baseOffset, long nowMs, bool isFlushNext = false)
     {
-        JournalTicket.Revoke(state);
+        JournalTicket.End(state);
         LogSegment active = state.Segments.Active;
         long newBase = Math.Max(baseOffset, state.LogEndOffset);
         if (active.SizeBytes == 0 && active.BaseOffset == newBase)
@@ -54,7 +57,7 @@ internal static class LogRoll
         {
             active.End();
             state.IsRolling = true;
-            isFlushed = state.RecoveryPoint == newBase;
+            isFlushed = state.RecoveryPoint == newBase && !isFlushNext;
         }
 
         active.Save();

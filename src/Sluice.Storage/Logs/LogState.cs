@@ -66,6 +66,9 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// <summary>Lets the active segment use the journal, or null. The writer changes it under the lock.</summary>
     public JournalTicket? Ticket { get; set; }
 
+    /// <summary>The tickets of rolled segments that may still have entries, or null. A truncation must revoke them too.</summary>
+    public List<JournalTicket>? EndedTickets { get; set; }
+
     /// <summary>The segment whose producer snapshot a flush has covered last, and the <see cref="Version"/> then.</summary>
     public (long BaseOffset, long Version) FlushedSnapshot { get; set; }
 
@@ -154,7 +157,7 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     }
 
     /// <summary>
-    /// True while a new segment is being created. <see cref="LogRoll"/> flushes the indexes of the old one if that ends at the recovery
+    /// True while a new segment is being created. <see cref="LogRoll"/> may flush the indexes of the old one if that ends at the recovery
     /// point. A flush that ends meanwhile may move the point there, too late for that.
     /// </summary>
     public bool IsRolling { get; set; }

@@ -15,12 +15,11 @@ internal sealed class JournalContents(IDisk disk, string directory) : IDisposabl
     public Dictionary<JournalAddress, List<StoredEntry>> Entries { get; } = [];
 
     /// <summary>Throws <see cref="DiskException"/>.</summary>
-    /// <param name="isWanted">Chooses the files.</param>
     /// <param name="listFolders">Returns the paths of the folders in which the first format may have tickets.</param>
-    public void Read(Predicate<JournalName> isWanted, Func<IEnumerable<string>> listFolders)
+    public void Read(Func<IEnumerable<string>> listFolders)
     {
         FirstJournalFormat? firstFormat = null;
-        foreach ((JournalName name, string path) in Files.Where(file => file.Name.HasEntries && isWanted(file.Name)))
+        foreach ((JournalName name, string path) in Files.Where(static file => file.Name.HasEntries))
         {
             var source = new JournalSource(disk, name, path);
             Sources.Add(source);

@@ -39,12 +39,7 @@ internal sealed class JournalReplay(LogDirectory directory)
         _highWatermarks = directory.HighWatermarks.ReadOrEmpty(out _);
         Dictionary<TopicPartition, long> checkpointed = directory.RecoveryPoints.ReadOrEmpty(out CheckpointFormatException? problem);
         _replicas = [.. _highWatermarks.Keys, .. checkpointed.Keys];
-
-        // A clean shutdown has flushed all logs that it could reach. What it has left besides comes from an earlier copy of the directory.
-        bool wasClean = directory.CleanShutdown.Exists;
-        journal.Read(
-            name => !wasClean || name.Kind == JournalFileKind.Postponed,
-            () => directory.ListPartitions().Select(static folder => folder.Path));
+        journal.Read(() => directory.ListPartitions().Select(static folder => folder.Path));
         try
         {
             Replay(journal);
@@ -72,17 +67,17 @@ internal sealed class JournalReplay(LogDirectory directory)
     private void Replay(JournalContents journal)
     {
         byte[] buffer = new byte[journal.Entries.Count == 0 ? 0 : 2 * JournalEntry.MaxLength];
+        bool hasLostEntries = journal.Sources.Exists(static source => source.HasLostEntries);
         foreach ((JournalAddress address, List<StoredEntry> entries) in journal.Entries)
-            _segments.Add(new SegmentReplay(directory, address, entries, buffer));
+            _segments.Add(new SegmentReplay(directory, address, entries, hasLostEntries, buffer));
         Place[] places = [.. _segments.Select(segment => journal.IsRevoked(segment.Address.Ticket) ? Place.Revoked : FindPlace(segment))];
         SegmentReplay[] reached = [.. _segments.Where((_, i) => places[i] == Place.Reached)];
         if (reached.Length > 0) Prepare(journal, reached);
 
-        bool hasLostEntries = journal.Sources.Exists(static source => source.HasLostEntries);
         foreach ((int i, SegmentReplay segment) in _segments.Index())
         {
             TopicPartition? partition = PartitionOf(segment);
-            segment.Run(places[i], partition is null ? 0 : _highWatermarks.GetValueOrDefault(partition.Value), hasLostEntries);
+            segment.Run(places[i], partition is null ? 0 : _highWatermarks.GetValueOrDefault(partition.Value));
             CorruptFiles.UnionWith(segment.CorruptFiles.Select(static source => source.Path));
             if (partition is { } replica && segment.EndOffset > RecoveryPoints.GetValueOrDefault(replica))
                 RecoveryPoints[replica] = segment.EndOffset;
@@ -107,7 +102,7 @@ internal sealed class JournalReplay(LogDirectory directory)
 
     private void Prepare(JournalContents journal, SegmentReplay[] reached)
     {
-        // Postponed entries may change a log after a clean shutdown, and then the logs need a recovery.
+        // After two copies into one directory, either the journal or the marker is outdated, and only the segments can tell which.
         if (directory.CleanShutdown.Exists) directory.CleanShutdown.Delete();
         foreach (JournalSource source in journal.Sources.Where(static source => source.Name.Kind == JournalFileKind.Entries))
         {

@@ -47,14 +47,19 @@ internal sealed class LogLoader(LogState state, LogOpenState opening, long nowMs
         state.ResumePoints.OnOpened();
         state.MayHaveRemovedFiles |= !facts.IsClean;
         if (state.MayHaveRemovedFiles) state.RemovedBelow = facts.LogStartOffset;
-
-        // A flush within the active segment has covered its snapshot, and so has a clean shutdown.
-        long activeBase = state.Segments.Active.BaseOffset;
-        bool isSnapshotFlushed = facts.RecoveryPoint > activeBase || (facts.IsClean && facts.RecoveryPoint == activeBase);
-        if (isSnapshotFlushed && !(recovery.ScannedFrom < activeBase)) state.FlushedSnapshot = (activeBase, state.Version);
+        NoteFlushedSnapshot(facts, recovery.ScannedFrom);
 
         // The last run may have ended without a flush of an empty log.
         if (state.LogEndOffset == 0) (state.IsFolderDurable, state.DirectoryIsDirty, state.TopicIdIsUnsynced) = (false, true, true);
+    }
+
+    /// <summary>A flush within the active segment has covered its snapshot, and so has a clean shutdown.</summary>
+    private void NoteFlushedSnapshot(LogFacts facts, long? scannedFrom)
+    {
+        long activeBase = state.Segments.Active.BaseOffset;
+        bool isFlushed = facts.RecoveryPoint > activeBase || (facts.IsClean && facts.RecoveryPoint == activeBase);
+        bool isWrittenAgain = scannedFrom < activeBase;
+        if (isFlushed && !isWrittenAgain) state.FlushedSnapshot = (activeBase, state.Version);
     }
 
     /// <summary>Only the files of segments have their lengths and times. Returns null if there is no folder.</summary>

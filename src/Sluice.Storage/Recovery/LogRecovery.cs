@@ -140,7 +140,13 @@ internal sealed class LogRecovery(LogState state, LogFacts facts, long epochsEnd
     private Stage DescribeStage(int index, bool wasClosed)
     {
         if (index == _segments.Count - 1) return wasClosed ? Stage.Closed : Stage.Open;
-        if (!wasClosed && _segments[index + 1].BaseOffset > facts.RecoveryPoint) return Stage.Open;
+
+        // With a flush before each acknowledgement, the checkpoint may be from before the roll. Then only the inventory shows that the
+        // indexes were flushed, too.
+        long end = _segments[index + 1].BaseOffset;
+        bool mayLackIndexes = end == facts.RecoveryPoint && _segments[index] is { Listed: null, SizeBytes: > 0 }
+            && state.Settings.FlushBeforeAck && state.Directory.HadInventories;
+        if (!wasClosed && (end > facts.RecoveryPoint || mayLackIndexes)) return Stage.Open;
         return _segments[index].Health == SegmentHealth.Suspect ? Stage.SealedAndSuspect : Stage.Sealed;
     }
 

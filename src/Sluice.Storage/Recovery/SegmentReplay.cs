@@ -13,19 +13,21 @@ using static Sluice.Storage.Recovery.RecoveryRules;
 namespace Sluice.Storage.Recovery;
 
 /// <summary>
-/// Replays the entries of one ticket. A copy of a directory, or a program that knows no journal, can leave entries whose revocation is gone.
-/// So the segment must also look like the one that they were written for: <b>a replay changes no intact batch, and no segment that has a
-/// successor.</b> The methods throw <see cref="DiskException"/>.
+/// Replays the entries of one ticket. A roll, a copy of a directory, or a program that knows no journal can leave entries without a
+/// revocation. So the segment must also look like the one that they were written for: <b>a replay changes no intact batch, and no segment
+/// that has a successor.</b> The methods throw <see cref="DiskException"/>.
 /// </summary>
 /// <param name="directory">The log directory.</param>
 /// <param name="address">The segment.</param>
 /// <param name="entries">In the order of their positions.</param>
+/// <param name="hasLostEntries">True if corruption in the journal explains a gap before the first entry.</param>
 /// <param name="buffer">Has room for two entries. Others use it between the calls.</param>
-internal sealed class SegmentReplay(LogDirectory directory, JournalAddress address, List<StoredEntry> entries, byte[] buffer) : IDisposable
+internal sealed class SegmentReplay(
+    LogDirectory directory, JournalAddress address, List<StoredEntry> entries, bool hasLostEntries, byte[] buffer) : IDisposable
 {
     private readonly string _folder = $"{directory.Path}/{address.Folder}";
     private readonly string _name = SegmentFiles.Name(address.BaseOffset, SegmentFiles.Log);
-    private readonly bool _isFolderNew = entries[0].Header is { IsFolderNew: true, Position: 0 };
+    private readonly bool _isFolderNew = entries[0].Header.IsFolderNew && (entries[0].Header.Position == 0 || hasLostEntries);
     private LeasedFile? _log;
     private int _comparedBytes; // a border of batches, before which no entry contradicts the segment
     private bool _lacksTopicId;
@@ -96,8 +98,7 @@ internal sealed class SegmentReplay(LogDirectory directory, JournalAddress addre
     /// <summary>Carries out the rules for each entry. <see cref="Flush"/> must follow.</summary>
     /// <param name="place">What <see cref="FindPlace"/> has found, unless the ticket is revoked.</param>
     /// <param name="committedEnd">The checkpointed high watermark. Records below it were flushed.</param>
-    /// <param name="hasLostEntries">True if corruption in the journal explains a gap before the first entry.</param>
-    public void Run(Place place, long committedEnd, bool hasLostEntries)
+    public void Run(Place place, long committedEnd)
     {
         foreach ((int i, StoredEntry entry) in entries.Index())
         {

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Sluice.Base;
 using Sluice.Protocol;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Journal;
@@ -18,7 +19,6 @@ public sealed partial class JournalTests
 {
     /// <summary>A second copy without <c>--delete</c> leaves the journal of the first, and no revocation.</summary>
     [Theory]
-    [InlineData("cleanly stopped", "a")]
     [InlineData("written again", "axy")]
     [InlineData("written again with larger batches", "")]
     [InlineData("compacted", "ad")]
@@ -30,7 +30,6 @@ public sealed partial class JournalTests
         foreach (char value in values.Skip(1)) FlushAlone(_fixture, value);
         if (values.Length == 0) _fixture.AppendOk(new Batch { ValueSize = 1_000 });
         if (change == "compacted") _fixture.WriteFile(SegmentPath, _fixture.ReadFile(SegmentPath)[..BatchBytes]);
-        if (change == "cleanly stopped") _fixture.Directory.CleanShutdown.Write(1);
         JournalName.Delete(Disk, _fixture.Root, JournalName.List(Disk, _fixture.Root));
         _fixture.WriteFile(path, stale);
         using var started = new LogFixture(disk: Disk.CrashImage(CrashPolicies.KeepAll));
@@ -40,6 +39,63 @@ public sealed partial class JournalTests
 
         Assert.Equal(_fixture.ReadFile(SegmentPath), started.ReadFile(SegmentPath));
         Assert.Equal((0, 0, 0), (replay.ReplayedBytes, replay.RecoveryPoints.Count, Journals(started.Memory).Length));
+    }
+
+    [Fact]
+    public void A_stale_marker_of_a_clean_shutdown_does_not_void_the_journal()
+    {
+        MemoryDisk disk = CutPower();
+        new CleanShutdownFile(disk, _fixture.Root).Write(1);
+
+        Assert.Equal(("abc", false), (Start(disk), new CleanShutdownFile(disk, _fixture.Root).Exists));
+    }
+
+    [Fact]
+    public void A_truncation_into_a_rolled_segment_revokes_its_entries()
+    {
+        Log.Roll(Now);
+        FlushAlone(_fixture, 'd');
+
+        Log.TruncateTo(1, Now);
+
+        Assert.Equal("a", Start(CutPower()));
+    }
+
+    [Fact]
+    public void An_append_that_rolls_flushes_only_the_records_and_a_start_does_not_trust_the_old_indexes()
+    {
+        InventoryId.Establish(_fixture.Directory);
+        Log.Settings = new LogSettings { VerifyTransactions = false, FlushBeforeAck = true, SegmentBytes = 3 * BatchBytes };
+        List<string> flushed = [];
+        Disk.Faults = new Watcher(
+            one => flushed.AddRange(one.Kind is DiskOperationKind.Flush or DiskOperationKind.SyncDirectory ? [one.Path] : []));
+
+        Append(_fixture, 'd');
+
+        Assert.Equal([SegmentPath], flushed);
+        using var started = new LogFixture(LogFixture.Flushing, Disk.CrashImage(CrashPolicies.ZeroContents));
+        InventoryId.Establish(started.Directory);
+        started.Recover(recoveryPoint: 3);
+        Assert.Equal(_fixture.File(0, SegmentFiles.TimeIndex), started.File(0, SegmentFiles.TimeIndex));
+    }
+
+    [Fact]
+    public void A_new_folder_whose_first_entry_is_lost_gets_the_others_and_its_topic_id()
+    {
+        Log.RenameForDeletion(delayMs: 0);
+        Log.Dispose();
+        _fixture.Open();
+        Share("x");
+        Share("y");
+        MemoryDisk disk = CutPower();
+        using (IDiskFile file = disk.Open(JournalPath, DiskOpenMode.ReadWrite))
+            file.WriteAt(2 * JournalFile.SectorBytes, Enumerable.Repeat((byte)7, JournalFile.SectorBytes).ToArray());
+        using var started = new LogFixture(disk: disk);
+
+        new JournalReplay(started.Directory).Run();
+
+        Assert.Equal(LogFixture.TopicId, new PartitionMetadataFile(disk, Log.State.TopicIdPath).Read());
+        Assert.Equal(_fixture.ReadFile(SegmentPath)[BatchBytes..], started.ReadFile(SegmentPath)[BatchBytes..]);
     }
 
     [Theory]

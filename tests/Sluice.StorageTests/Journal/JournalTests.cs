@@ -103,6 +103,7 @@ public sealed partial class JournalTests : IDisposable
         using var target = new LogFixture(disk: Disk, root: "/other");
         Append(_fixture, 'd');
         if (change == "roll") Log.Roll(Now);
+        if (change == "roll") Flush(Log); // Compaction and retention wait for that.
         if (change == "close") Log.Close(clean: true);
         if (change == "keep") Log.RenameTo($"{_fixture.Path}.{new string('1', 32)}-delete");
         if (change == "move") Assert.Equal(MoveStep.Done, Log.BeginMove(target.Directory).TryReplace(new byte[4096]));

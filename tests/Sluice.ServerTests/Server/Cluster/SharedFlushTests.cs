@@ -151,6 +151,24 @@ public sealed class SharedFlushTests
     }
 
     [Fact]
+    public void An_empty_mount_point_stays_and_its_records_are_read_once_the_volume_is_there()
+    {
+        SteppedNode node = Start();
+        string folder = $"{node.Settings.Disk.LogDirs[0]}/t-0";
+        node.RunFor(6_000);
+        node.Crash(CrashPolicies.LoseUnsynced);
+        node.Disk.Rename(folder, "/volume");
+        node.Disk.CreateDirectory(folder);
+
+        node.Start();
+        node.Stop();
+
+        Assert.True(node.Disk.DeleteIfEmpty(folder));
+        node.Disk.Rename("/volume", folder);
+        AssertAllHave(node, "ab");
+    }
+
+    [Fact]
     public void A_failed_flush_of_the_journal_acknowledges_nothing()
     {
         SteppedNode node = Start(("log.dirs", "/a,/b"), ("metadata.log.dir", "/meta"));
