@@ -167,7 +167,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
         (_isLoaded, _loader) = (true, null);
         _services.Removed().OnLogsOpen();
         _host.OnLoaded(found, _image, _settings, Lane);
-        _losses.Begin(_host.Topics, _image.Topics, found.AfterPowerCut, Lane);
+        _losses.Begin(_host.Topics, _image.Topics, found, Lane);
         CheckLag(Lane);
         ShowToRequests();
         _services.Events.OnLogsOpen(found);

@@ -10,8 +10,8 @@ namespace Sluice.Storage.Recovery;
 /// <summary>
 /// Reads the journal files of releases 0.4.0 to 0.6.0. An entry has a header of 32 bytes, all big-endian: the CRC-32C of the rest of the
 /// entry (4), the length of the batches (4), a ticket (8), the segment's base offset (8), the position in the segment (4), and how much of
-/// the file was flushed before (4). It belongs to the folder that has an empty file <c>sluice-journal-TICKET.deleted</c>. Without that file,
-/// which the opening of a log deletes, the entry doesn't count.
+/// the file was flushed before (4). It belongs to the folder that has an empty file <c>sluice-journal-TICKET.deleted</c>. Without that
+/// file, which the opening of a log deletes, the entry doesn't count.
 /// </summary>
 internal sealed class FirstJournalFormat
 {

@@ -56,8 +56,8 @@ internal sealed class JournalReplay(LogDirectory directory)
         // The first format names no folders, so its files stay while any replica is out of reach.
         bool keepsFirstFormat = journal.Sources.Exists(static source => source.Name.Kind == JournalFileKind.FirstFormat) && AwaitReplicas();
         journal.Dispose();
-        JournalName.Delete(
-            directory.Disk, directory.Path, journal.Files.Where(file => !keepsFirstFormat || file.Name.Kind != JournalFileKind.FirstFormat));
+        if (keepsFirstFormat) journal.Files.RemoveAll(static file => file.Name.Kind == JournalFileKind.FirstFormat);
+        JournalName.Delete(directory.Disk, directory.Path, journal.Files);
     }
 
     private static TopicPartition? PartitionOf(SegmentReplay segment) =>

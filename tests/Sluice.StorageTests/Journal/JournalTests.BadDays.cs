@@ -307,7 +307,8 @@ public sealed partial class JournalTests
         missing.DeleteFile(SegmentPath);
         using (IDiskFile segment = shortened.Open(SegmentPath, DiskOpenMode.ReadWrite)) segment.Truncate(0);
 
-        Assert.All([missing, shortened], static disk => Assert.Equal(("", 0), (Start(disk, out JournalReplay replay), replay.ReplayedBytes)));
+        Assert.All(
+            [missing, shortened], static disk => Assert.Equal(("", 0), (Start(disk, out JournalReplay replay), replay.ReplayedBytes)));
     }
 
     [Fact]

@@ -121,8 +121,8 @@ internal sealed class FollowerWork(ReplicaFetcher fetcher, FollowerServices serv
     }
 
     /// <summary>
-    /// Goes on with a partition whose log has changed, or which has another leader. With <c>sluice.log.flush.before.ack</c>, the next fetch
-    /// tells the leader that all records are safe here.
+    /// Goes on with a partition whose log has changed, or which has another leader. If the topic flushes before it acknowledges, the next
+    /// fetch tells the leader that all records are safe here.
     /// </summary>
     public void FetchWhenFlushed(FollowedPartition followed)
     {

@@ -35,6 +35,21 @@ internal static class LossFindings
         }
     }
 
+    /// <summary>This one is a problem, because clients can't use the partitions, and an operator can bring them back.</summary>
+    public static IEnumerable<NodeFinding> OfMissing(IReadOnlyList<Partition> missing, int nodeId)
+    {
+        if (missing.Count == 0) yield break;
+        string named = string.Join(", ", missing.Select(static partition => partition.Name).Order().Take(MostNamed));
+        yield return new NodeFinding(
+            "replica-missing", nodeId, IsProblem: true,
+            Invariant($"At its start, node {nodeId} found no usable folder for the only replica of {named}{Rest(missing.Count)}."),
+            "Clients can't read or write these partitions.",
+            "Mount the volume or put the folder back, and restart the node. The node's log says more about each partition.");
+    }
+
+    private static string Rest(int count) =>
+        count > MostNamed ? Invariant($" and {count - MostNamed:N0} more, which the node's log names") : "";
+
     private static string Advise((Partition Partition, LostEnd Loss)[] losses)
     {
         string prevention = Array.TrueForAll(losses, static one => one.Partition.Rules.Log.FlushBeforeAck)
@@ -49,7 +64,6 @@ internal static class LossFindings
     {
         IEnumerable<string> named = losses.OrderBy(static one => one.Partition.IsInternal).ThenBy(static one => one.Partition.Name)
             .Take(MostNamed).Select(static one => $"{one.Partition.Name} ({one.Loss})");
-        string rest = losses.Length > MostNamed ? Invariant($" and {losses.Length - MostNamed:N0} more, which the node's log names") : "";
-        return string.Join(", ", named) + rest;
+        return string.Join(", ", named) + Rest(losses.Length);
     }
 }

@@ -11,7 +11,7 @@ namespace Sluice.Server.Replicas.Losses;
 
 /// <summary>
 /// Follows each log whose end is suspect after a start, until <see cref="SuspectEnd"/> can tell whether records were lost, and reports
-/// the losses for a day. After a clean start it does nothing. Owned by the replica lane.
+/// the losses for a day. It also reports the only replicas whose folders the start has not found. Owned by the replica lane.
 /// </summary>
 internal sealed partial class LossWatch(int nodeId, ILogger logger)
 {
@@ -20,6 +20,7 @@ internal sealed partial class LossWatch(int nodeId, ILogger logger)
 
     private readonly List<(Partition Partition, SuspectEnd Suspect)> _suspects = [];
     private readonly List<(Partition Partition, LostEnd Loss)> _losses = [];
+    private readonly List<Partition> _missing = [];
     private Instant _shownUntil;
     private volatile NodeFinding[] _findings = [];
 
@@ -29,16 +30,20 @@ internal sealed partial class LossWatch(int nodeId, ILogger logger)
     /// <summary>Must be called when the logs are open, before the broker can lead.</summary>
     /// <param name="topics">The replicas of this node.</param>
     /// <param name="image">The metadata.</param>
-    /// <param name="afterPowerCut">The directories that may have lost what was not flushed, even whole folders of new replicas.</param>
+    /// <param name="found">What the start has found.</param>
     /// <param name="lane">The replica lane.</param>
-    public void Begin(HostedTopics topics, TopicsImage image, IReadOnlySet<LogDirectory> afterPowerCut, Lane lane)
+    public void Begin(HostedTopics topics, TopicsImage image, LoadedReplicas found, Lane lane)
     {
         foreach (HostedTopic topic in topics.Topics)
         {
             foreach (Partition? partition in topic.Partitions)
             {
-                if (partition?.Log is not { } log || image.Partition(topic.Id, partition.Name.Partition) is not { } state) continue;
-                SuspectEnd suspect = Examine(log, state, afterPowerCut.Contains(log.Directory));
+                if (partition is null || image.Partition(topic.Id, partition.Name.Partition) is not { } state) continue;
+
+                // The controller sees nothing wrong with such a partition: its leader runs, and is in sync.
+                if (state.Replicas.Length == 1 && found.Missing.ContainsKey(partition.Name)) _missing.Add(partition);
+                if (partition.Log is not { } log) continue;
+                SuspectEnd suspect = Examine(log, state, found.AfterPowerCut.Contains(log.Directory));
                 if (suspect.NeedsWatching) _suspects.Add((partition, suspect));
             }
         }
@@ -68,8 +73,11 @@ internal sealed partial class LossWatch(int nodeId, ILogger logger)
         bool hasNews = _losses.Count > before;
         if (hasNews) _shownUntil = lane.Now.PlusMs(ShownMs);
         int ended = _losses.RemoveAll(one => lane.Now >= _shownUntil || one.Partition.IsRetired);
-        if (hasNews || ended > 0) _findings = [.. LossFindings.Of(_losses, nodeId)];
-        if (_suspects.Count + _losses.Count > 0) lane.Arm(new ActionTimer(Review), lane.Now.PlusMs(ReviewMs));
+        ended += _missing.RemoveAll(static partition => partition.IsRetired || partition.Log is not null);
+        bool isFirstReport = _findings.Length == 0 && _missing.Count > 0;
+        if (hasNews || ended > 0 || isFirstReport)
+            _findings = [.. LossFindings.OfMissing(_missing, nodeId), .. LossFindings.Of(_losses, nodeId)];
+        if (_suspects.Count + _losses.Count + _missing.Count > 0) lane.Arm(new ActionTimer(Review), lane.Now.PlusMs(ReviewMs));
     }
 
     private bool TrySettle(Partition partition, PartitionLog log, SuspectEnd suspect)

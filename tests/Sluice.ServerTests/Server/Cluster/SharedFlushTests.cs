@@ -129,7 +129,8 @@ public sealed class SharedFlushTests
         node.RunUntilIdle();
 
         Assert.Contains(
-            node.Disk.List($"{node.Settings.Disk.LogDirs[0]}/t-0"), static file => file.Name.EndsWith(".snapshot", StringComparison.Ordinal));
+            node.Disk.List($"{node.Settings.Disk.LogDirs[0]}/t-0"),
+            static file => file.Name.EndsWith(".snapshot", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -161,6 +162,8 @@ public sealed class SharedFlushTests
         node.Disk.CreateDirectory(folder);
 
         node.Start();
+        node.RunFor(3_000);
+        Assert.Contains(node.Node!.View.Standing.Findings, static finding => finding is { Kind: "replica-missing", IsProblem: true });
         node.Stop();
 
         Assert.True(node.Disk.DeleteIfEmpty(folder));
