@@ -63,6 +63,7 @@ internal sealed class FlushJournal(LogDirectory directory, IDisk disk)
         long limit = 2 * FileBytes;
         if (file.IsTorn || file.AdmittedBytes >= limit) return false;
         file.AdmittedBytes += JournalEntry.HeaderSize + tail.Ticket.Address.Folder.Length + tail.Length;
+        if (tail.IsFolderNew) tail.Ticket.LastFileOfNewFolder = file;
         int newBlocks = 0;
         if (tail.Ticket.LastFile != file)
         {

@@ -31,6 +31,9 @@ internal sealed class JournalTicket(LogState state, FlushJournal journal, ulong 
     /// <summary>The last journal file that may have entries with this ticket. Guarded by the log's lock.</summary>
     public JournalFile? LastFile { get; set; }
 
+    /// <summary>The same for entries from which a replay would make the folder again.</summary>
+    public JournalFile? LastFileOfNewFolder { get; set; }
+
     /// <summary>Where an append is in the segment and in <see cref="RecentAppends"/>, whose lock guards it.</summary>
     public (int Position, int Length, long Start) LastAppend { get; set; }
 
@@ -68,22 +71,14 @@ internal sealed class JournalTicket(LogState state, FlushJournal journal, ulong 
         state.EndedTickets = null;
     }
 
-    /// <summary>Writer: makes the log independent of the journal, and leaves its entries. Throws <see cref="DiskException"/>.</summary>
-    public static void End(LogState state, bool isDeleted = false)
+    /// <summary>Writer, before a roll: makes the log independent of the journal. Throws <see cref="DiskException"/>.</summary>
+    public static void EndForRoll(LogState state)
     {
         JournalTicket? ticket = state.Ticket;
-        using (state.Lock.EnterScope()) state.Ticket = null;
+        End(state, isDeleted: false);
 
-        // From here on, no flush takes the ticket. One that has taken it before has set its last file.
-        if (ticket is { HasEntries: true })
-        {
-            (state.EndedTickets ??= []).Add(ticket);
-            if (!isDeleted) StopOnFailure(state, () => ticket.Settle(ticket.BeginSettling(AtomicFile.StageSuffix)));
-            ticket._isSettled = true;
-        }
-
-        state.EndedTickets?.RemoveAll(static ended => !ended.HasEntries);
-        if (state.EndedTickets is []) state.EndedTickets = null;
+        // If the folder were lost later, a replay would make it again with only this segment, and that would pass for the whole log.
+        if (ticket?.LastFileOfNewFolder is { IsRetired: false }) Revoke(state);
     }
 
     /// <summary>Under the log's lock: a flush has ended. Two flushes may end in either order.</summary>
@@ -107,6 +102,23 @@ internal sealed class JournalTicket(LogState state, FlushJournal journal, ulong 
         if (flush.Failure is { Failure: not DiskFailure.NotFound } failure) throw failure;
         using var held = state.Lock.EnterScope();
         if (!_isSettled) LogFlush.Complete(state, flush);
+    }
+
+    private static void End(LogState state, bool isDeleted)
+    {
+        JournalTicket? ticket = state.Ticket;
+        using (state.Lock.EnterScope()) state.Ticket = null;
+
+        // From here on, no flush takes the ticket. One that has taken it before has set its last file.
+        if (ticket is { HasEntries: true })
+        {
+            (state.EndedTickets ??= []).Add(ticket);
+            if (!isDeleted) StopOnFailure(state, () => ticket.Settle(ticket.BeginSettling(AtomicFile.StageSuffix)));
+            ticket._isSettled = true;
+        }
+
+        state.EndedTickets?.RemoveAll(static ended => !ended.HasEntries);
+        if (state.EndedTickets is []) state.EndedTickets = null;
     }
 
     private void WriteRevocation() => journal.WriteRevocation(this);

@@ -39,7 +39,7 @@ internal static class LogRoll
     /// <param name="isFlushNext">True if a flush follows on another lane. Appends to other logs may wait for the writer's lane.</param>
     public static void Roll(LogState state, long baseOffset, long nowMs, bool isFlushNext = false)
     {
-        JournalTicket.End(state);
+        JournalTicket.EndForRoll(state);
         LogSegment active = state.Segments.Active;
         long newBase = Math.Max(baseOffset, state.LogEndOffset);
         if (active.SizeBytes == 0 && active.BaseOffset == newBase)

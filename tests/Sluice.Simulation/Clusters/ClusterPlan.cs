@@ -26,7 +26,7 @@ internal sealed class ClusterPlan
         IsTiered = isTiered;
         short replicas = (short)(isOneNode ? 1 : 3);
         bool isFlushing = random.NextInt(2) == 0;
-        SwitchesFlushing = !isFlushing && random.Stream("flush-admin").NextInt(2) == 0;
+        SwitchesFlushing = DrawSwitchesFlushing(random, isFlushing);
         int minInSync = isOneNode ? 1 : isDamaged ? 2 : 1 + random.NextInt(2);
         Losses = isDamaged ? LossRule.AnythingOnOne : DrawLosses(random, isFlushing, minInSync);
         ChangesRules = Losses is LossRule.Nothing or LossRule.Unflushed && random.NextInt(2) == 0;
@@ -206,6 +206,8 @@ internal sealed class ClusterPlan
             ? ("retention.ms", Text(100 + random.NextInt(10_000)))
             : ("retention.bytes", Text(500 + random.NextInt(10_000)));
     }
+
+    private static bool DrawSwitchesFlushing(Prng random, bool isFlushing) => !isFlushing && random.Stream("flush-admin").NextInt(2) == 0;
 
     private static LossRule DrawLosses(Prng random, bool isFlushing, int minInSync)
     {

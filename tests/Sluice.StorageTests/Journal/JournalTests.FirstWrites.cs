@@ -59,6 +59,21 @@ public sealed partial class JournalTests
     }
 
     [Fact]
+    public void A_new_folder_that_is_lost_after_a_roll_does_not_come_back_with_only_its_first_segment()
+    {
+        Log.RenameForDeletion(delayMs: 0);
+        Log.Dispose();
+        _fixture.Open();
+        Share("x");
+        Log.Roll(Now);
+        MemoryDisk disk = CutPower();
+
+        disk.DeleteDirectory(_fixture.Path);
+
+        Assert.Equal("", Start(disk));
+    }
+
+    [Fact]
     public void A_new_folder_that_was_deleted_does_not_come_back()
     {
         Log.RenameForDeletion(delayMs: 0);
