@@ -1,4 +1,3 @@
-using Sluice.Protocol;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;

@@ -1,6 +1,4 @@
-using Sluice.Base;
 using Sluice.Storage.Checkpoints;
-using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Disks.Reopening;
@@ -15,35 +13,9 @@ using Xunit;
 
 namespace Sluice.Tests.Storage.Journal;
 
-/// <summary>Each test begins with a log whose record a is flushed in its segment, and b and c only in the journal.</summary>
-public sealed partial class JournalTests : IDisposable
+/// <summary>Which entries count after each kind of change to a log, and after each kind of failure.</summary>
+public sealed class JournalTests : JournaledLog
 {
-    private const long Now = LogFixture.Now;
-    private static readonly int BatchBytes = new Batch().Bytes().Length;
-    private static readonly int HeaderBytes = JournalEntry.HeaderSize + $"{LogFixture.Name}".Length;
-
-    private readonly LogFixture _fixture = new(LogFixture.Flushing);
-    private readonly FlushJournal _journal;
-
-    public JournalTests()
-    {
-        Disk.SyncAll();
-        _journal = _fixture.Directory.StartJournal();
-        FlushAlone(_fixture, 'a');
-        Share("b");
-        Share("c");
-    }
-
-    private MemoryDisk Disk => _fixture.Memory;
-
-    private PartitionLog Log => _fixture.Log;
-
-    private string JournalPath => Journals(Disk).Single();
-
-    private string SegmentPath => SegmentFiles.Path(_fixture.Path, 0, SegmentFiles.Log);
-
-    public void Dispose() => _fixture.Dispose();
-
     [Fact]
     public void Only_the_journal_brings_the_records_back_after_a_power_cut()
     {
@@ -59,13 +31,13 @@ public sealed partial class JournalTests : IDisposable
     [Fact]
     public void Tools_learn_that_a_folder_may_lack_records_only_between_a_power_cut_and_the_next_start()
     {
-        new BootFile(Disk, _fixture.Root).Write();
-        Assert.False(LogDirectory.MayNeedJournal(Disk, _fixture.Root, _fixture.Path));
+        new BootFile(Disk, Fixture.Root).Write();
+        Assert.False(LogDirectory.MayNeedJournal(Disk, Fixture.Root, Fixture.Path));
 
         MemoryDisk disk = CutPower();
-        Assert.True(LogDirectory.MayNeedJournal(disk, _fixture.Root, _fixture.Path));
+        Assert.True(LogDirectory.MayNeedJournal(disk, Fixture.Root, Fixture.Path));
         Start(disk);
-        Assert.False(LogDirectory.MayNeedJournal(disk, _fixture.Root, _fixture.Path));
+        Assert.False(LogDirectory.MayNeedJournal(disk, Fixture.Root, Fixture.Path));
     }
 
     [Fact]
@@ -74,7 +46,7 @@ public sealed partial class JournalTests : IDisposable
         Log.TruncateTo(2, Now);
         Assert.Equal("ab", Start(CutPower()));
 
-        FlushAlone(_fixture, 'x');
+        FlushAlone(Fixture, 'x');
         Share("y");
         Assert.Equal("abxy", Start(CutPower()));
     }
@@ -83,7 +55,7 @@ public sealed partial class JournalTests : IDisposable
     public void A_flush_that_a_truncation_overtakes_neither_counts_nor_is_replayed()
     {
         LogTail tail = Admit('d');
-        _journal.Commit([tail]);
+        Journal.Commit([tail]);
         Log.TruncateTo(1, Now);
         tail.Complete(Log.State);
 
@@ -101,11 +73,11 @@ public sealed partial class JournalTests : IDisposable
     public void No_entry_counts_after_any_other_change_than_an_append(string change, string left)
     {
         using var target = new LogFixture(disk: Disk, root: "/other");
-        Append(_fixture, 'd');
+        Append(Fixture, 'd');
         if (change == "roll") Log.Roll(Now);
         if (change == "roll") Flush(Log); // Compaction and retention wait for that.
         if (change == "close") Log.Close(clean: true);
-        if (change == "keep") Log.RenameTo($"{_fixture.Path}.{new string('1', 32)}-delete");
+        if (change == "keep") Log.RenameTo($"{Fixture.Path}.{new string('1', 32)}-delete");
         if (change == "move") Assert.Equal(MoveStep.Done, Log.BeginMove(target.Directory).TryReplace(new byte[4096]));
         if (change == "restart") Log.TruncateFullyAndStartAt(10, Now);
 
@@ -120,8 +92,8 @@ public sealed partial class JournalTests : IDisposable
     {
         Log.RenameForDeletion(delayMs: 0);
         Log.Dispose();
-        _fixture.Open();
-        FlushAlone(_fixture, 'x');
+        Fixture.Open();
+        FlushAlone(Fixture, 'x');
 
         Assert.Equal("x", Start(CutPower()));
     }
@@ -133,7 +105,7 @@ public sealed partial class JournalTests : IDisposable
     public void A_log_flushes_alone_if_one_entry_cannot_stand_in_for_that(string news)
     {
         if (news == "segment") Log.Roll(Now);
-        if (news == "two epochs") Append(_fixture, 'd');
+        if (news == "two epochs") Append(Fixture, 'd');
         var batch = new Batch { ValueSize = news == "large" ? JournalEntry.MaxLength : 1 };
         Log.Append([batch.Append()], leaderEpoch: news == "two epochs" ? 1 : 0, AppendOrigin.Client, Now);
         Assert.Null(LogTail.Of(Log.State));
@@ -148,12 +120,12 @@ public sealed partial class JournalTests : IDisposable
         Log.Roll(Now);
         List<string> flushed = [];
         Disk.Faults = new Watcher(operation => flushed.AddRange(operation.Kind == DiskOperationKind.Flush ? [operation.Path] : []));
-        FlushAlone(_fixture, 'd');
-        Assert.Contains(SegmentFiles.Path(_fixture.Path, 3, SegmentFiles.ProducerSnapshot), flushed);
+        FlushAlone(Fixture, 'd');
+        Assert.Contains(SegmentFiles.Path(Fixture.Path, 3, SegmentFiles.ProducerSnapshot), flushed);
 
         flushed.Clear();
-        FlushAlone(_fixture, 'e');
-        Assert.Equal([SegmentFiles.Path(_fixture.Path, 3, SegmentFiles.Log)], flushed);
+        FlushAlone(Fixture, 'e');
+        Assert.Equal([SegmentFiles.Path(Fixture.Path, 3, SegmentFiles.Log)], flushed);
     }
 
     [Theory]
@@ -162,7 +134,7 @@ public sealed partial class JournalTests : IDisposable
     public void A_power_cut_at_any_step_of_a_retirement_a_roll_or_a_replay_loses_nothing(int minFoldersToFlushAll)
     {
         Disk.MinFoldersToFlushAll = minFoldersToFlushAll;
-        JournalFile first = _journal.Seal();
+        JournalFile first = Journal.Seal();
         Share("d");
         MemoryDisk crashed = CutPower();
 
@@ -181,12 +153,12 @@ public sealed partial class JournalTests : IDisposable
     public void The_journal_outlives_a_failed_flush_of_a_segment_and_the_next_start_writes_the_bytes_again(int minFoldersToFlushAll)
     {
         Disk.MinFoldersToFlushAll = minFoldersToFlushAll;
-        Append(_fixture, 'd');
+        Append(Fixture, 'd');
         Disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 1, new DiskFault(DiskFailure.Io), SegmentFiles.Log);
         Log.BeginFlush(Log.LogEndOffset)!.Run(); // Its lane has not reported the failure yet.
 
-        _journal.Seal().Retire();
-        Assert.True(_fixture.Directory.IsOffline);
+        Journal.Seal().Retire();
+        Assert.True(Fixture.Directory.IsOffline);
         Assert.Throws<DiskException>(() => JournalTicket.Revoke(Log.State));
 
         Disk.Kill();
@@ -202,7 +174,7 @@ public sealed partial class JournalTests : IDisposable
         if (activeSegment > 0)
         {
             Log.Roll(Now);
-            FlushAlone(_fixture, 'd');
+            FlushAlone(Fixture, 'd');
             Share("e");
         }
         Disk.Kill();
@@ -229,14 +201,14 @@ public sealed partial class JournalTests : IDisposable
         Disk.Faults = new NthOperationFault(DiskOperationKind.Write, 1, new DiskFault(DiskFailure.Full, DoneBytes: 40), JournalPath);
         Share("d");
 
-        Assert.True(_journal.IsFull);
+        Assert.True(Journal.IsFull);
         Assert.Equal("abcd", Start(CutPower()));
     }
 
     [Fact]
     public void A_retirement_shows_progress_with_each_segment()
     {
-        JournalFile file = _journal.Seal();
+        JournalFile file = Journal.Seal();
         file.Tickets.Add(file.Tickets[0]);
         var flushes = new NthOperationFault(DiskOperationKind.Flush, nth: 0, fault: default);
         Disk.Faults = flushes;
@@ -254,29 +226,29 @@ public sealed partial class JournalTests : IDisposable
         List<LogTail> tails = [];
         for (int i = 0; i < 12; i++)
         {
-            _fixture.AppendOk(new Batch { ValueSize = 100_000 + i });
+            Fixture.AppendOk(new Batch { ValueSize = 100_000 + i });
             tails.Add(Admit('d'));
             tails[^1].Complete(Log.State);
         }
-        _journal.Commit([.. tails]);
+        Journal.Commit([.. tails]);
 
         using var started = new LogFixture(disk: CutPower());
         new JournalReplay(started.Directory).Run();
 
-        Assert.True(_fixture.File(0, SegmentFiles.Log).SequenceEqual(started.File(0, SegmentFiles.Log)));
+        Assert.True(Fixture.File(0, SegmentFiles.Log).SequenceEqual(started.File(0, SegmentFiles.Log)));
     }
 
     [Fact]
     public void Bytes_are_read_from_the_segment_if_other_logs_have_pushed_them_out_of_memory_or_they_are_several_appends()
     {
         LogTail tail = Admit('d');
-        Assert.True(_journal.Recent.TryCopy(tail, new byte[tail.Length]));
-        var other = new JournalTicket(Log.State, _journal, 99);
+        Assert.True(Journal.Recent.TryCopy(tail, new byte[tail.Length]));
+        var other = new JournalTicket(Log.State, Journal, 99);
         BatchAppend filler = new Batch { ValueSize = 10_000 }.Append();
-        for (int i = 0; i <= RecentAppends.RingBytes / 10_000; i++) _journal.Recent.Add(other, 0, [filler.Bytes], filler.Bytes.Length);
-        _journal.Commit([tail]);
+        for (int i = 0; i <= RecentAppends.RingBytes / 10_000; i++) Journal.Recent.Add(other, 0, [filler.Bytes], filler.Bytes.Length);
+        Journal.Commit([tail]);
         tail.Complete(Log.State);
-        Append(_fixture, 'e');
+        Append(Fixture, 'e');
         Share("f");
 
         Assert.Equal("abcdef", Start(CutPower()));
@@ -313,90 +285,5 @@ public sealed partial class JournalTests : IDisposable
 
         Assert.Equal(whole, real.File(0, SegmentFiles.Log));
         Assert.Empty(replay.CorruptFiles);
-    }
-
-    private static List<MemoryDisk> CutPowerAtEachStep(MemoryDisk disk, Action work)
-    {
-        List<MemoryDisk> images = [];
-        ICrashPolicy[] policies = [CrashPolicies.LoseUnsynced, CrashPolicies.LoseContents, CrashPolicies.Random(new Prng(1, "cuts"))];
-        disk.Faults = new Watcher(_ => images.AddRange(policies.Select(disk.CrashImage)));
-        work();
-        disk.Faults = null;
-        return [.. images, .. policies.Select(disk.CrashImage)];
-    }
-
-    private static string[] Journals(MemoryDisk disk) =>
-        [.. JournalName.List(disk, "/data").Where(static file => file.Name.HasEntries).Select(static file => file.Path)];
-
-    private static string Start(MemoryDisk disk) => Start(disk, out _);
-
-    private static string Start(MemoryDisk disk, out JournalReplay replay)
-    {
-        using LogFixture started = Open(disk, out replay);
-        Assert.Empty(JournalName.List(disk, started.Root));
-        return Read(started);
-    }
-
-    /// <summary>Replays the journal, and recovers the log as the only replica.</summary>
-    private static LogFixture Open(MemoryDisk disk, out JournalReplay replay, long highWatermark = 0)
-    {
-        var started = new LogFixture(LogFixture.Flushing, disk);
-        InventoryId.Establish(started.Directory);
-        replay = new JournalReplay(started.Directory);
-        replay.Run();
-        long recoveryPoint = replay.RecoveryPoints.GetValueOrDefault(LogFixture.Name);
-        started.Open(clean: false, recoveryPoint, highWatermark: highWatermark, isOnlyReplica: true);
-        return started;
-    }
-
-    /// <summary>A batch ends with its value and the number of its headers.</summary>
-    private static string Read(LogFixture log) => string.Concat(log.ReadAll().Chunk(BatchBytes).Select(static batch => (char)batch[^2]));
-
-    private static void Append(LogFixture log, char value) => log.AppendOk(new Batch { Fill = (byte)value });
-
-    private static void FlushAlone(LogFixture log, char value)
-    {
-        Append(log, value);
-        Flush(log.Log);
-    }
-
-    private static void Flush(PartitionLog log)
-    {
-        FlushWork work = log.BeginFlush(log.LogEndOffset)!;
-        work.Run();
-        log.CompleteFlush(work);
-    }
-
-    private MemoryDisk CutPower() => Disk.CrashImage(CrashPolicies.LoseUnsynced);
-
-    private LogTail Admit(char value)
-    {
-        Append(_fixture, value);
-        return Admit();
-    }
-
-    private LogTail Admit()
-    {
-        LogTail tail = LogTail.Of(Log.State)!.Value;
-        Assert.True(_journal.TryAdmit(tail));
-        return tail;
-    }
-
-    /// <summary>Appends a batch for each letter, and flushes them with one entry.</summary>
-    private void Share(string values)
-    {
-        foreach (char value in values) Append(_fixture, value);
-        LogTail tail = Admit();
-        _journal.Commit([tail]);
-        tail.Complete(Log.State);
-    }
-
-    private sealed class Watcher(Action<DiskOperation> onOperation) : IDiskFaults
-    {
-        public DiskFault Before(in DiskOperation operation)
-        {
-            onOperation(operation);
-            return default;
-        }
     }
 }

@@ -296,7 +296,8 @@ public sealed partial class ReplicaMoveTests : IDiskFaults
     {
         if (!flushesBeforeAck)
         {
-            _node = SteppedNode.Running(options: Options with { Properties = [.. Options.Properties, NoFlushing.OfNode], Faults = this });
+            _node = SteppedNode.Running(
+                options: Options with { Properties = [.. Options.Properties, ("sluice.log.flush.before.ack", "false")], Faults = this });
             _client = _node.Connect();
         }
 
@@ -403,7 +404,8 @@ public sealed partial class ReplicaMoveTests : IDiskFaults
     [Fact]
     public void The_copy_of_a_cancelled_move_is_not_taken_for_a_lost_replica()
     {
-        _node = SteppedNode.Running(options: Options with { Properties = [.. Options.Properties, NoFlushing.OfNode], Faults = this });
+        _node = SteppedNode.Running(
+            options: Options with { Properties = [.. Options.Properties, ("sluice.log.flush.before.ack", "false")], Faults = this });
         _client = _node.Connect();
         _client.CreateTopic("new");
         for (int i = 0; i < 4; i++) _client.Produce("new", 0, Batches.Of(new string('x', 900_000)));

@@ -9,7 +9,7 @@ using Xunit;
 namespace Sluice.Tests.Storage.Journal;
 
 /// <summary>An entry also stands in for the flush of a new folder and of a new leader epoch.</summary>
-public sealed partial class JournalTests
+public sealed class JournalFirstWriteTests : JournaledLog
 {
     [Theory]
     [InlineData("nothing", 100)]
@@ -20,7 +20,7 @@ public sealed partial class JournalTests
     {
         Log.RenameForDeletion(delayMs: 0);
         Log.Dispose();
-        _fixture.Open();
+        Fixture.Open();
         Disk.MinFoldersToFlushAll = minFoldersToFlushAll;
         Share("x");
         Share("y");
@@ -28,7 +28,7 @@ public sealed partial class JournalTests
 
         List<MemoryDisk> images = CutPowerAtEachStep(Disk, () =>
         {
-            if (next == "retirement") _journal.Seal().Retire();
+            if (next == "retirement") Journal.Seal().Retire();
             if (next == "roll") Log.Roll(Now);
         });
         MemoryDisk crashed = CutPower();
@@ -47,7 +47,7 @@ public sealed partial class JournalTests
     {
         Log.RenameForDeletion(delayMs: 0);
         Log.Dispose();
-        _fixture.Open();
+        Fixture.Open();
         Share("x");
         using var started = new LogFixture(disk: CutPower());
         started.Directory.HighWatermarks.Write([new(LogFixture.Name, 1)]);
@@ -63,12 +63,12 @@ public sealed partial class JournalTests
     {
         Log.RenameForDeletion(delayMs: 0);
         Log.Dispose();
-        _fixture.Open();
+        Fixture.Open();
         Share("x");
         Log.Roll(Now);
         MemoryDisk disk = CutPower();
 
-        disk.DeleteDirectory(_fixture.Path);
+        disk.DeleteDirectory(Fixture.Path);
 
         Assert.Equal("", Start(disk));
     }
@@ -78,7 +78,7 @@ public sealed partial class JournalTests
     {
         Log.RenameForDeletion(delayMs: 0);
         Log.Dispose();
-        _fixture.Open();
+        Fixture.Open();
         Share("x");
 
         Log.RenameForDeletion(delayMs: 0);
@@ -97,7 +97,7 @@ public sealed partial class JournalTests
             Log.Append([new Batch().Append()], epoch, AppendOrigin.Client, Now);
             Share("");
         }
-        if (next == "retirement") _journal.Seal().Retire();
+        if (next == "retirement") Journal.Seal().Retire();
         if (next == "roll") Log.Roll(Now);
         using var started = new LogFixture(disk: CutPower());
 
@@ -114,10 +114,10 @@ public sealed partial class JournalTests
     public void The_first_records_after_a_start_need_no_flush_of_their_own(bool isClean, bool hasRolled)
     {
         if (hasRolled) Log.Roll(Now);
-        FlushAlone(_fixture, 'd');
-        _journal.Seal().Retire();
-        if (isClean) _fixture.Reopen();
-        else _fixture.Recover(recoveryPoint: 4);
+        FlushAlone(Fixture, 'd');
+        Journal.Seal().Retire();
+        if (isClean) Fixture.Reopen();
+        else Fixture.Recover(recoveryPoint: 4);
 
         Share("e");
 
@@ -127,10 +127,10 @@ public sealed partial class JournalTests
     [Fact]
     public void Records_that_were_never_flushed_keep_a_log_from_sharing()
     {
-        Append(_fixture, 'd');
-        _fixture.Recover(recoveryPoint: 3);
+        Append(Fixture, 'd');
+        Fixture.Recover(recoveryPoint: 3);
 
-        Append(_fixture, 'e');
+        Append(Fixture, 'e');
 
         Assert.Null(LogTail.Of(Log.State));
     }

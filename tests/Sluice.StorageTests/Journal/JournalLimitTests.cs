@@ -1,17 +1,15 @@
-using Sluice.Protocol;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Journal;
 using Sluice.Storage.Recovery;
 using Sluice.Storage.Segments;
 using Sluice.Storage.Space;
-using Sluice.Tests.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Journal;
 
 /// <summary>Each limit and each failure of a single step, alone.</summary>
-public sealed partial class JournalTests
+public sealed class JournalLimitTests : JournaledLog
 {
     [Theory]
     [InlineData(1, 0, true)]
@@ -38,13 +36,13 @@ public sealed partial class JournalTests
     [InlineData(true)]
     public void A_tail_whose_bytes_are_gone_gets_no_entry(bool isDeleted)
     {
-        _journal.Seal();
-        Append(_fixture, 'd');
+        Journal.Seal();
+        Append(Fixture, 'd');
         LogTail tail = Admit('e');
         if (isDeleted) Disk.Faults = new NthOperationFault(DiskOperationKind.Read, 1, new(DiskFailure.NotFound));
         else Log.TruncateTo(3, Now);
 
-        _journal.Commit([tail]);
+        Journal.Commit([tail]);
 
         Assert.Single(Journals(Disk));
     }
@@ -53,9 +51,9 @@ public sealed partial class JournalTests
     public void A_later_append_of_the_same_size_does_not_take_the_place_of_a_tail()
     {
         LogTail tail = Admit('d');
-        Append(_fixture, 'e');
+        Append(Fixture, 'e');
 
-        _journal.Commit([tail]);
+        Journal.Commit([tail]);
 
         Assert.Equal("abcd", Start(CutPower()));
     }
@@ -63,12 +61,12 @@ public sealed partial class JournalTests
     [Fact]
     public void Nothing_is_copied_from_a_segment_whose_flush_has_failed()
     {
-        Append(_fixture, 'd');
+        Append(Fixture, 'd');
         LogTail tail = Admit('e');
         Disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 1, new(DiskFailure.Io), SegmentFiles.Log);
         Log.BeginFlush(Log.LogEndOffset)!.Run();
 
-        Assert.Throws<DiskException>(() => _journal.Commit([tail]));
+        Assert.Throws<DiskException>(() => Journal.Commit([tail]));
     }
 
     [Theory]
@@ -76,25 +74,25 @@ public sealed partial class JournalTests
     [InlineData(true, 1)]
     public void A_retirement_flushes_other_volumes_too_and_outlasts_a_power_cut(bool isOnOtherVolume, int ownFlushes)
     {
-        JournalFile file = _journal.Seal();
+        JournalFile file = Journal.Seal();
         Log.State.MayBeOnOtherVolume = isOnOtherVolume;
         var flushes = new NthOperationFault(DiskOperationKind.Flush, 0, default, SegmentFiles.Log);
         (Disk.Faults, Disk.MinFoldersToFlushAll) = (flushes, 1);
-        Assert.Equal((true, false), (_journal.IsRetiring, _journal.HasOpenFile));
+        Assert.Equal((true, false), (Journal.IsRetiring, Journal.HasOpenFile));
 
         file.Retire();
 
-        Assert.Equal((ownFlushes, false), (flushes.Seen, _journal.IsRetiring));
+        Assert.Equal((ownFlushes, false), (flushes.Seen, Journal.IsRetiring));
         Assert.Equal(("abc", 0), (Start(CutPower(), out JournalReplay replay), replay.ReplayedBytes));
     }
 
     [Fact]
     public void The_journal_stays_if_its_directory_fails_during_the_retirement()
     {
-        JournalFile file = _journal.Seal();
+        JournalFile file = Journal.Seal();
         var failure = Assert.Throws<DiskException>(() => Disk.Open("/missing", DiskOpenMode.Read));
 
-        file.Retire(() => _fixture.Directory.TakeOffline(failure));
+        file.Retire(() => Fixture.Directory.TakeOffline(failure));
         file.Retire(() => Assert.Fail("It has gone on."));
 
         Assert.Equal((false, true), (file.IsRetired, Disk.FileExists(JournalPath)));
@@ -107,30 +105,30 @@ public sealed partial class JournalTests
 
         Assert.Throws<DiskException>(() => JournalTicket.Revoke(Log.State));
 
-        Assert.True(_fixture.Directory.IsOffline);
+        Assert.True(Fixture.Directory.IsOffline);
     }
 
     [Fact]
     public void A_revocation_stays_exactly_as_long_as_entries_with_its_ticket()
     {
-        JournalFile first = _journal.Seal();
+        JournalFile first = Journal.Seal();
         Share("d");
         Log.TruncateTo(1, Now);
         bool HasRevocationAfter(JournalFile file)
         {
             file.Retire();
-            _journal.DeleteNeedlessRevocations();
-            return JournalName.List(Disk, _fixture.Root).Exists(static one => one.Name.Kind == JournalFileKind.Revocation);
+            Journal.DeleteNeedlessRevocations();
+            return JournalName.List(Disk, Fixture.Root).Exists(static one => one.Name.Kind == JournalFileKind.Revocation);
         }
 
         Assert.True(HasRevocationAfter(first));
-        Assert.False(HasRevocationAfter(_journal.Seal()));
+        Assert.False(HasRevocationAfter(Journal.Seal()));
     }
 
     [Fact]
     public void A_file_that_is_used_again_is_overwritten_and_its_old_entries_do_not_count()
     {
-        _journal.Seal().Retire();
+        Journal.Seal().Retire();
         Log.TruncateTo(1, Now);
         Share("x");
 
@@ -143,7 +141,7 @@ public sealed partial class JournalTests
     public void A_power_cut_at_any_step_of_a_round_in_a_used_file_brings_no_old_entry_back()
     {
         Share("defghijklmnopqrstuvw");
-        _journal.Seal().Retire();
+        Journal.Seal().Retire();
         Log.TruncateTo(1, Now);
         Share("B");
         Share("C");
@@ -158,9 +156,9 @@ public sealed partial class JournalTests
     [Fact]
     public void A_retired_file_keeps_no_copies_from_the_use_before()
     {
-        _journal.Seal().Retire();
+        Journal.Seal().Retire();
         Share("d");
-        _journal.Seal().Retire();
+        Journal.Seal().Retire();
 
         Assert.Equal(JournalFile.SectorBytes, Disk.Find(JournalPath)!.Value.Length);
     }
@@ -168,7 +166,7 @@ public sealed partial class JournalTests
     [Fact]
     public void A_spare_file_that_somebody_has_deleted_is_made_again()
     {
-        _journal.Seal().Retire();
+        Journal.Seal().Retire();
         Disk.DeleteFile(JournalPath);
         Disk.SyncAll();
         Share("d");
@@ -181,18 +179,18 @@ public sealed partial class JournalTests
     {
         long before = Disk.UsedBytes;
         Disk.CapacityBytes = before + (2 << 20);
-        _fixture.Directory.Space.Review(default);
+        Fixture.Directory.Space.Review(default);
         void Fill()
         {
-            for (Append(_fixture, 'd'); LogTail.Of(Log.State) is { } tail && _journal.TryAdmit(tail); Append(_fixture, 'd'))
+            for (Append(Fixture, 'd'); LogTail.Of(Log.State) is { } tail && Journal.TryAdmit(tail); Append(Fixture, 'd'))
             {
-                _journal.Commit([tail]);
+                Journal.Commit([tail]);
                 tail.Complete(Log.State);
             }
         }
 
         Fill();
-        _journal.Seal();
+        Journal.Seal();
         Fill();
 
         Assert.InRange(Disk.UsedBytes - before - Log.SizeBytes, 100 << 10, 1 << 20);
@@ -204,9 +202,9 @@ public sealed partial class JournalTests
     public void Below_the_reserve_of_the_disk_the_journal_gives_way(bool isBelow)
     {
         LogTail tail = Admit('d');
-        if (isBelow) _fixture.Directory.Space.TryMakeRoom(1, SpaceNeed.Records);
+        if (isBelow) Fixture.Directory.Space.TryMakeRoom(1, SpaceNeed.Records);
 
-        Assert.Equal((isBelow, !isBelow), (_journal.IsFull, _journal.TryAdmit(tail)));
+        Assert.Equal((isBelow, !isBelow), (Journal.IsFull, Journal.TryAdmit(tail)));
     }
 
     [Theory]
@@ -219,6 +217,6 @@ public sealed partial class JournalTests
         LogTail tail = Admit('d');
         tail.Ticket.LastFile!.AdmittedBytes = admitted;
 
-        Assert.Equal((isFull, admits), (_journal.IsFull, _journal.TryAdmit(tail)));
+        Assert.Equal((isFull, admits), (Journal.IsFull, Journal.TryAdmit(tail)));
     }
 }

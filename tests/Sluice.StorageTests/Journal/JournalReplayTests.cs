@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Sluice.Base;
-using Sluice.Protocol;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Disks;
@@ -15,7 +14,7 @@ using Xunit;
 namespace Sluice.Tests.Storage.Journal;
 
 /// <summary>What a start does with a journal that is outdated or corrupt, or whose folders or space are gone.</summary>
-public sealed partial class JournalTests
+public sealed class JournalReplayTests : JournaledLog
 {
     /// <summary>A second copy without <c>--delete</c> leaves the journal of the first, and no revocation.</summary>
     [Theory]
@@ -24,20 +23,20 @@ public sealed partial class JournalTests
     [InlineData("compacted", "ad")]
     public void A_stale_journal_changes_no_log_that_has_moved_on(string change, string values)
     {
-        (string path, byte[] stale) = (JournalPath, _fixture.ReadFile(JournalPath));
+        (string path, byte[] stale) = (JournalPath, Fixture.ReadFile(JournalPath));
         if (change == "compacted") Log.Roll(Now);
         else Log.TruncateTo(values.Length == 0 ? 0 : 1, Now);
-        foreach (char value in values.Skip(1)) FlushAlone(_fixture, value);
-        if (values.Length == 0) _fixture.AppendOk(new Batch { ValueSize = 1_000 });
-        if (change == "compacted") _fixture.WriteFile(SegmentPath, _fixture.ReadFile(SegmentPath)[..BatchBytes]);
-        JournalName.Delete(Disk, _fixture.Root, JournalName.List(Disk, _fixture.Root));
-        _fixture.WriteFile(path, stale);
+        foreach (char value in values.Skip(1)) FlushAlone(Fixture, value);
+        if (values.Length == 0) Fixture.AppendOk(new Batch { ValueSize = 1_000 });
+        if (change == "compacted") Fixture.WriteFile(SegmentPath, Fixture.ReadFile(SegmentPath)[..BatchBytes]);
+        JournalName.Delete(Disk, Fixture.Root, JournalName.List(Disk, Fixture.Root));
+        Fixture.WriteFile(path, stale);
         using var started = new LogFixture(disk: Disk.CrashImage(CrashPolicies.KeepAll));
         var replay = new JournalReplay(started.Directory);
 
         replay.Run();
 
-        Assert.Equal(_fixture.ReadFile(SegmentPath), started.ReadFile(SegmentPath));
+        Assert.Equal(Fixture.ReadFile(SegmentPath), started.ReadFile(SegmentPath));
         Assert.Equal((0, 0, 0), (replay.ReplayedBytes, replay.RecoveryPoints.Count, Journals(started.Memory).Length));
     }
 
@@ -45,16 +44,16 @@ public sealed partial class JournalTests
     public void A_stale_marker_of_a_clean_shutdown_does_not_void_the_journal()
     {
         MemoryDisk disk = CutPower();
-        new CleanShutdownFile(disk, _fixture.Root).Write(1);
+        new CleanShutdownFile(disk, Fixture.Root).Write(1);
 
-        Assert.Equal(("abc", false), (Start(disk), new CleanShutdownFile(disk, _fixture.Root).Exists));
+        Assert.Equal(("abc", false), (Start(disk), new CleanShutdownFile(disk, Fixture.Root).Exists));
     }
 
     [Fact]
     public void A_truncation_into_a_rolled_segment_revokes_its_entries()
     {
         Log.Roll(Now);
-        FlushAlone(_fixture, 'd');
+        FlushAlone(Fixture, 'd');
 
         Log.TruncateTo(1, Now);
 
@@ -64,19 +63,19 @@ public sealed partial class JournalTests
     [Fact]
     public void An_append_that_rolls_flushes_only_the_records_and_a_start_does_not_trust_the_old_indexes()
     {
-        InventoryId.Establish(_fixture.Directory);
+        InventoryId.Establish(Fixture.Directory);
         Log.Settings = new LogSettings { VerifyTransactions = false, FlushBeforeAck = true, SegmentBytes = 3 * BatchBytes };
         List<string> flushed = [];
         Disk.Faults = new Watcher(
             one => flushed.AddRange(one.Kind is DiskOperationKind.Flush or DiskOperationKind.SyncDirectory ? [one.Path] : []));
 
-        Append(_fixture, 'd');
+        Append(Fixture, 'd');
 
         Assert.Equal([SegmentPath], flushed);
         using var started = new LogFixture(LogFixture.Flushing, Disk.CrashImage(CrashPolicies.ZeroContents));
         InventoryId.Establish(started.Directory);
         started.Recover(recoveryPoint: 3);
-        Assert.Equal(_fixture.File(0, SegmentFiles.TimeIndex), started.File(0, SegmentFiles.TimeIndex));
+        Assert.Equal(Fixture.File(0, SegmentFiles.TimeIndex), started.File(0, SegmentFiles.TimeIndex));
     }
 
     [Fact]
@@ -84,7 +83,7 @@ public sealed partial class JournalTests
     {
         Log.RenameForDeletion(delayMs: 0);
         Log.Dispose();
-        _fixture.Open();
+        Fixture.Open();
         Share("x");
         Share("y");
         MemoryDisk disk = CutPower();
@@ -95,7 +94,7 @@ public sealed partial class JournalTests
         new JournalReplay(started.Directory).Run();
 
         Assert.Equal(LogFixture.TopicId, new PartitionMetadataFile(disk, Log.State.TopicIdPath).Read());
-        Assert.Equal(_fixture.ReadFile(SegmentPath)[BatchBytes..], started.ReadFile(SegmentPath)[BatchBytes..]);
+        Assert.Equal(Fixture.ReadFile(SegmentPath)[BatchBytes..], started.ReadFile(SegmentPath)[BatchBytes..]);
     }
 
     [Theory]
@@ -142,8 +141,8 @@ public sealed partial class JournalTests
     public void Entries_wait_for_a_folder_that_is_out_of_reach(string reason, bool isFirstFormat)
     {
         MemoryDisk disk = isFirstFormat ? CutPowerOfFirstFormat() : CutPower();
-        if (reason != "denied") disk.Rename(_fixture.Path, "/volume");
-        if (reason == "mount point") disk.CreateDirectory(_fixture.Path);
+        if (reason != "denied") disk.Rename(Fixture.Path, "/volume");
+        if (reason == "mount point") disk.CreateDirectory(Fixture.Path);
         for (int start = 0; start < 2; start++)
         {
             using var started = new LogFixture(disk: disk);
@@ -151,11 +150,11 @@ public sealed partial class JournalTests
             if (reason == "denied") disk.Faults = new NthOperationFault(DiskOperationKind.List, 1, new(DiskFailure.Denied), started.Path);
             var replay = new JournalReplay(started.Directory);
             replay.Run();
-            Assert.Equal([_fixture.Path], replay.AwaitedFolders);
+            Assert.Equal([Fixture.Path], replay.AwaitedFolders);
         }
 
-        if (reason == "mount point") disk.DeleteDirectory(_fixture.Path);
-        if (reason != "denied") disk.Rename("/volume", _fixture.Path);
+        if (reason == "mount point") disk.DeleteDirectory(Fixture.Path);
+        if (reason != "denied") disk.Rename("/volume", Fixture.Path);
         disk.SyncAll();
         Assert.Equal("abc", Start(disk));
     }
@@ -164,7 +163,7 @@ public sealed partial class JournalTests
     public void Entries_that_have_waited_outlast_a_clean_shutdown_and_then_call_for_a_recovery()
     {
         MemoryDisk disk = CutPower();
-        disk.Rename(_fixture.Path, "/volume");
+        disk.Rename(Fixture.Path, "/volume");
         using (var started = new LogFixture(disk: disk))
         {
             started.Directory.HighWatermarks.Write([new(LogFixture.Name, 1)]);
@@ -174,16 +173,16 @@ public sealed partial class JournalTests
             journal.DeleteFiles();
             started.Directory.CleanShutdown.Write(1);
         }
-        disk.Rename("/volume", _fixture.Path);
+        disk.Rename("/volume", Fixture.Path);
 
-        Assert.Equal(("abc", false), (Start(disk), new CleanShutdownFile(disk, _fixture.Root).Exists));
+        Assert.Equal(("abc", false), (Start(disk), new CleanShutdownFile(disk, Fixture.Root).Exists));
     }
 
     [Fact]
     public void Entries_do_not_wait_for_a_replica_that_the_checkpoints_have_forgotten()
     {
         MemoryDisk disk = CutPower();
-        disk.DeleteDirectory(_fixture.Path);
+        disk.DeleteDirectory(Fixture.Path);
 
         Assert.Equal("", Start(disk));
     }
@@ -258,7 +257,7 @@ public sealed partial class JournalTests
     public void An_offset_that_was_committed_is_never_used_again(bool isJournalGone)
     {
         MemoryDisk disk = CutPower();
-        new OffsetCheckpointFile(disk, $"{_fixture.Root}/{OffsetCheckpointFile.HighWatermarkName}").Write([new(LogFixture.Name, 3)]);
+        new OffsetCheckpointFile(disk, $"{Fixture.Root}/{OffsetCheckpointFile.HighWatermarkName}").Write([new(LogFixture.Name, 3)]);
         if (isJournalGone) disk.DeleteFile(JournalPath);
         else disk.FlipBit(JournalPath, JournalFile.SectorBytes + HeaderBytes + BatchBytes - 2, bit: 0);
 
@@ -270,7 +269,7 @@ public sealed partial class JournalTests
     [Fact]
     public void The_checkpoint_of_high_watermarks_claims_no_more_than_is_flushed()
     {
-        Append(_fixture, 'd');
+        Append(Fixture, 'd');
         Log.UpdateHighWatermark(4);
 
         Assert.Equal(3, Log.HighWatermarkToNote);
@@ -297,7 +296,7 @@ public sealed partial class JournalTests
 
         new JournalReplay(started.Directory).Run();
 
-        Assert.Equal(_fixture.ReadFile(SegmentPath), started.ReadFile(SegmentPath));
+        Assert.Equal(Fixture.ReadFile(SegmentPath), started.ReadFile(SegmentPath));
     }
 
     [Fact]
@@ -315,7 +314,7 @@ public sealed partial class JournalTests
     public void A_journal_of_the_first_format_is_replayed_while_its_ticket_exists()
     {
         (MemoryDisk valid, MemoryDisk revoked) = (CutPowerOfFirstFormat(), CutPowerOfFirstFormat());
-        revoked.DeleteFile($"{_fixture.Path}/sluice-journal-000000000000002a.deleted");
+        revoked.DeleteFile($"{Fixture.Path}/sluice-journal-000000000000002a.deleted");
 
         Assert.Equal(("abc", 3), (Start(valid, out JournalReplay replay), replay.RecoveryPoints[LogFixture.Name]));
         Assert.Equal("a", Start(revoked));
@@ -327,11 +326,11 @@ public sealed partial class JournalTests
         const int headerSize = 32;
         MemoryDisk disk = CutPower();
         disk.DeleteFile(JournalPath);
-        disk.Open($"{_fixture.Path}/sluice-journal-000000000000002a.deleted", DiskOpenMode.CreateNew).Dispose();
-        using IDiskFile file = disk.Open($"{_fixture.Root}/.sluice_journal_000000000000", DiskOpenMode.CreateNew);
+        disk.Open($"{Fixture.Path}/sluice-journal-000000000000002a.deleted", DiskOpenMode.CreateNew).Dispose();
+        using IDiskFile file = disk.Open($"{Fixture.Root}/.sluice_journal_000000000000", DiskOpenMode.CreateNew);
         for (int position = BatchBytes; position < 3 * BatchBytes; position += BatchBytes)
         {
-            byte[] entry = [.. new byte[headerSize], .. _fixture.ReadFile(SegmentPath).AsSpan(position, BatchBytes)];
+            byte[] entry = [.. new byte[headerSize], .. Fixture.ReadFile(SegmentPath).AsSpan(position, BatchBytes)];
             BinaryPrimitives.WriteInt32BigEndian(entry.AsSpan(4), BatchBytes);
             BinaryPrimitives.WriteUInt64BigEndian(entry.AsSpan(8), 42);
             BinaryPrimitives.WriteInt32BigEndian(entry.AsSpan(24), position);
