@@ -126,6 +126,10 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     };
 
     /// <inheritdoc/>
+    internal override IReadOnlySet<string> ListSubscribedTopics() =>
+        Protocol is not null && _protocolType == ConsumerProtocol.Type ? new SubscribedTopics(this).Known : base.ListSubscribedTopics();
+
+    /// <inheritdoc/>
     public override void WriteDeletion(Decision decision) => decision.Write(ClassicGroupRecords.Delete(Id));
 
     /// <inheritdoc/>

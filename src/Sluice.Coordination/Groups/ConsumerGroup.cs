@@ -138,6 +138,9 @@ internal sealed class ConsumerGroup(string id) : Group(id)
 
     public override Predicate<string> ReadSubscriptions() => Subscriptions.MayContain;
 
+    /// <inheritdoc/>
+    internal override IReadOnlySet<string> ListSubscribedTopics() => Subscriptions.TopicsAfter([], after: null);
+
     public override IEnumerable<PendingRequest> TakeWaiting() => [];
 
     /// <inheritdoc/>

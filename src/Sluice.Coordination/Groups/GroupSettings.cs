@@ -68,5 +68,8 @@ public sealed record GroupSettings
     /// <summary><c>offsets.retention.check.interval.ms</c></summary>
     public long OffsetsRetentionCheckIntervalMs { get; init; } = 600_000;
 
+    /// <summary><c>sluice.group.read.added.partitions</c></summary>
+    public bool ReadsAddedPartitions { get; init; }
+
     public StreamsSettings Streams { get; init; } = new();
 }

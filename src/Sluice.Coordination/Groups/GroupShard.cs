@@ -143,14 +143,16 @@ public sealed class GroupShard : CoordinatorShard
     public override void OnClusterChanged(Decision decision)
     {
         Offsets.OnClusterChanged(decision);
+        Offsets.Added.OnClusterChanged(decision);
         ClusterChange++; // The groups compare their topics with the cluster's when their members send the next heartbeats.
     }
 
     /// <summary>The same for a caller who knows which topics were deleted. Offsets are looked at only if one of these has some.</summary>
     public void OnClusterChanged(IEnumerable<string> deletedTopics, Decision decision)
     {
-        if (deletedTopics.Any(Offsets.Topics.Contains)) OnClusterChanged(decision);
-        else ClusterChange++;
+        if (deletedTopics.Any(Offsets.Topics.Contains)) Offsets.OnClusterChanged(decision);
+        Offsets.Added.OnClusterChanged(decision);
+        ClusterChange++;
     }
 
     /// <inheritdoc/>

@@ -19,5 +19,8 @@ internal sealed class SubscribedTopics
         }
     }
 
+    /// <summary>The topics in the subscriptions that could be read.</summary>
+    public IReadOnlySet<string> Known => _topics;
+
     public bool Contains(string topic) => _isUnknown || _topics.Contains(topic);
 }

@@ -40,6 +40,10 @@ internal sealed class OffsetCleaner
         _topicDeletion = new ShardTimer(decision => Clean(_topicDeletion!, decision, onlyDeletedTopics: true));
     }
 
+    /// <summary>Returns how many characters the records of one batch may have.</summary>
+    public static int RoomOfBatch(IClusterView cluster) =>
+        Math.Min(MaxBatchLength, cluster.SettingsOf("").MaxMessageBytes / MaxBytesPerCharacter);
+
     /// <summary>
     /// The offsets of topics that do not exist now stay until they expire. The metadata may be older than they are, for example from a
     /// backup, and the topics may come back. Only offsets without a topic id must go, because they would count for a new topic.
@@ -85,7 +89,7 @@ internal sealed class OffsetCleaner
     /// <summary>Deletes what is not needed. If that is too much for one batch, lets the timer fire again and returns false.</summary>
     private bool Clean(ShardTimer timer, Decision decision, bool onlyDeletedTopics)
     {
-        int room = Math.Min(MaxBatchLength, decision.Cluster.SettingsOf("").MaxMessageBytes / MaxBytesPerCharacter);
+        int room = RoomOfBatch(decision.Cluster);
         _mustMoveAgain = false;
         foreach (Group group in _shard.Groups)
         {

@@ -19,6 +19,8 @@ internal sealed class OffsetLookup(
     private readonly HashSet<(string Topic, int Partition)>? _unstable =
         requireStable && store.Pending.Has(group) ? [.. store.Pending.PartitionsOf(group)] : null;
 
+    private Func<TopicInfo, int, bool>? _startsAtZero;
+
     /// <summary>Returns all offsets of the group.</summary>
     public List<OffsetFetchResponseGroupTopic> FetchAll()
     {
@@ -63,7 +65,12 @@ internal sealed class OffsetLookup(
     private OffsetFetchResponseGroupTopicPartition Fetch(TopicInfo topic, int partition)
     {
         if (_unstable?.Contains((topic.Name, partition)) == true) return None(partition, ErrorCode.UnstableOffsetCommit);
-        if (!TryFind(topic, partition, out CommittedOffset offset)) return None(partition, ErrorCode.None);
+        if (!TryFind(topic, partition, out CommittedOffset offset))
+        {
+            _startsAtZero ??= store.Added.FindUnwritten(group, cluster);
+            if (!_startsAtZero(topic, partition)) return None(partition, ErrorCode.None);
+            offset = new CommittedOffset(partition, Offset: 0, LeaderEpoch: -1, Metadata: "", CommitTimestampMs: -1, -1, topic.Id);
+        }
         return new()
         {
             PartitionIndex = partition,

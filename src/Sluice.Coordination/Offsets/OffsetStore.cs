@@ -21,6 +21,7 @@ public sealed class OffsetStore
     {
         _shard = shard;
         _cleaner = new OffsetCleaner(shard, this);
+        Added = new AddedPartitions(shard, this);
     }
 
     /// <summary>All groups with offsets, in no particular order.</summary>
@@ -34,6 +35,9 @@ public sealed class OffsetStore
 
     /// <summary>The offsets of open transactions.</summary>
     internal PendingOffsets Pending { get; } = new();
+
+    /// <summary>Lets groups start at the beginning of partitions that are added to their topics.</summary>
+    internal AddedPartitions Added { get; }
 
     public bool TryFind(string group, [NotNullWhen(true)] out GroupOffsets? offsets) => _groups.TryGetValue(group, out offsets);
 
@@ -187,6 +191,7 @@ public sealed class OffsetStore
             }
         }
         _cleaner.OnLoaded(decision, hasKeptOffsets);
+        Added.OnLoaded(decision);
     }
 
     internal void OnClusterChanged(Decision decision) => _cleaner.OnClusterChanged(decision);

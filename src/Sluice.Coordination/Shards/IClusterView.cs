@@ -14,6 +14,9 @@ public interface IClusterView
     /// <summary>The names of all topics, in ordinal order.</summary>
     IEnumerable<string> TopicNames { get; }
 
+    /// <summary>The partitions that were added recently, while this node was running, the oldest first.</summary>
+    internal IReadOnlyList<PartitionIncrease> Increases => [];
+
     /// <summary>Returns the topic with this name, or null.</summary>
     TopicInfo? FindTopic(string name);
 

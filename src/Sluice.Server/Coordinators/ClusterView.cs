@@ -30,6 +30,8 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
 
     public IEnumerable<string> TopicNames => view.Image.Topics.ByName.Keys;
 
+    IReadOnlyList<PartitionIncrease> IClusterView.Increases => view.Increases;
+
     public TopicInfo? FindTopic(string name) => Describe(view.Image.Topics.Find(name));
 
     public TopicInfo? FindTopic(Uuid id) => Describe(view.Image.Topics.Find(id));
@@ -133,6 +135,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             OffsetMetadataMaxBytes = layers.Int("offset.metadata.max.bytes"),
             OffsetsRetentionMs = layers.Long("offsets.retention.minutes") * 60_000,
             OffsetsRetentionCheckIntervalMs = layers.Long("offsets.retention.check.interval.ms"),
+            ReadsAddedPartitions = layers.Boolean(OwnSettings.ReadAddedPartitions),
             Streams = ReadStreams(new TopicOrGroupConfig(SettingScope.Group, new Dictionary<string, string>(), layers)),
         };
     }

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Net;
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Coordination.Shards;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
@@ -54,6 +56,9 @@ internal sealed record BrokerView
 
     /// <summary>The cluster's metadata.</summary>
     public required MetadataImage Image { get; init; }
+
+    /// <summary>The partitions that were added recently (<see cref="RecentIncreases"/>).</summary>
+    public ImmutableList<PartitionIncrease> Increases { get; init; } = [];
 
     /// <summary>The brokers that the metadata names as sick or drained.</summary>
     public DemotedBrokers NamedAsDemoted { get; init; } = DemotedBrokers.None;

@@ -104,9 +104,10 @@ internal sealed class ReplicaDriver : IMetadataPublisher
             if (delta.ChangedConfigs.Any(static resource => resource.Type == ConfigResourceType.Broker)) ReportIgnoredSettings();
             _host.Configure(_settings, delta.ChangedConfigs, image.Topics);
         }
-        if (_loader is null && !_isLoaded && _services.IsRegistered(image)) Load();
+        bool isHistory = _loader is null && !_isLoaded;
+        if (isHistory && _services.IsRegistered(image)) Load();
         if (_isLoaded) _host.Apply(image, delta.Topics, Lane);
-        ShowToRequests(delta);
+        ShowToRequests(delta, isHistory ? null : Lane.NowMs);
     }
 
     private void ReportIgnoredSettings()
@@ -118,10 +119,10 @@ internal sealed class ReplicaDriver : IMetadataPublisher
         if (ignored.Length > 0) _services.Log.SettingsIgnored(ignored);
     }
 
-    private void ShowToRequests(MetadataDelta? delta = null)
+    private void ShowToRequests(MetadataDelta? delta = null, long? changedAtMs = null)
     {
         BrokerView before = _services.View.Current;
-        _services.View.Publish(_image, delta, _settings, _host.Topics);
+        _services.View.Publish(_image, delta, _settings, _host.Topics, changedAtMs);
         if (delta is not null) IneligibleFollowers.Report(before, _services.View.Current, delta.Topics, Lane.Now);
         _services.Fetchers.OnImage(_image, delta);
         _host.WakeWaiters();

@@ -24,6 +24,9 @@ public static class OwnSettings
     /// <summary>How many bytes a member of a classic group may say to the others when it joins.</summary>
     public const string MemberMetadataBytes = "sluice.group.member.metadata.max.bytes";
 
+    /// <summary>Whether a group that reads a topic starts at offset 0 in the partitions that are added to it.</summary>
+    public const string ReadAddedPartitions = "sluice.group.read.added.partitions";
+
     /// <summary>How much memory the description of one topology may take. 0 turns descriptions off.</summary>
     public const string TopologyDescriptionBytes = "sluice.group.streams.topology.description.max.bytes";
 

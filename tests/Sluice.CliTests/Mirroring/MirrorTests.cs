@@ -28,6 +28,23 @@ public sealed class MirrorTests : MirrorPair
         Assert.Equal((1, 7), (await FindAsync(New, OffsetSpec.Earliest), await FindAsync(New, OffsetSpec.Latest)));
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_position_in_an_added_partition_replaces_the_start_that_the_target_has_given_the_group()
+    {
+        await WriteAsync(Old, "abc");
+        await CommitAsync(Old, "billing", 2);
+        Mirror(Old, New);
+        await Admin(Old).CreatePartitionsAsync(Topic, 2, cancellationToken: Token);
+        await using (KafkaClient kafka = Old.CreateClient())
+            await kafka.CreateProducer<string, string>().ProduceAsync(new(Topic, null, "d") { Partition = 1 }, Token);
+        await Admin(Old).AlterGroupOffsetsAsync("billing", [new(Topic, 1, 1)], Token);
+
+        Mirror(Old, New);
+
+        Assert.Equal(1, Assert.Single(await Admin(New).ListGroupOffsetsAsync("billing", [new(Topic, 1)], Token)).Offset.Value);
+    }
+
     [Theory]
     [InlineData("--topics ord*", 6), InlineData("--groups a,b", 6)]
     [InlineData("--exclude-topics orders,b", 2), InlineData("--exclude-topics x{1,2}", 0)]

@@ -8,6 +8,7 @@ namespace Sluice.Tests.Coordination;
 internal sealed class FakeCluster : IClusterView
 {
     private readonly SortedDictionary<string, TopicInfo> _topics = new(StringComparer.Ordinal);
+    private readonly List<PartitionIncrease> _increases = [];
     private ulong _lastId;
 
     public GroupSettings Settings { get; set; } = new();
@@ -21,11 +22,17 @@ internal sealed class FakeCluster : IClusterView
 
     public IEnumerable<string> TopicNames => _topics.Keys;
 
+    /// <summary>The wall-clock time that is noted when partitions are added.</summary>
+    public long NowMs { get; set; }
+
+    IReadOnlyList<PartitionIncrease> IClusterView.Increases => _increases;
+
     /// <summary>Creates a topic, or changes the number of its partitions.</summary>
     public TopicInfo SetTopic(string name, int partitions, Uuid? newId = null)
     {
         Version++;
         Uuid id = _topics.TryGetValue(name, out TopicInfo? before) ? before.Id : newId ?? new Uuid(7, ++_lastId);
+        if (partitions > before?.PartitionCount) _increases.Add(new(id, before!.PartitionCount, partitions, Version, NowMs));
         return _topics[name] = new TopicInfo(id, name, partitions, static _ => []) { LeaderEpochOf = _ => LeaderEpoch };
     }
 

@@ -127,9 +127,15 @@ internal sealed class GroupOffsetCopy(MirrorContext context)
             var note = new GroupOffsetNote(states[wanted.TopicPartition].Turn, original.Offset, before, wanted.Offset);
             var history = new GroupOffsetHistory(context, copy.Group.Id, wanted.TopicPartition);
             bool isThere = before == wanted.Offset.Value && (found.Metadata ?? "") == (wanted.Metadata ?? "");
-            if (isThere ? history.IsOutdatedBy(note) : history.Allows(note)) moves.Add(new(wanted, history, note));
+
+            // When a topic grows, Sluice commits offset 0 for its groups. That doesn't show that a group has worked on the target.
+            bool isOnlyStart = before == 0 && !history.WasCopied && IsMirrored(wanted.Topic);
+            if (isThere ? history.IsOutdatedBy(note) : isOnlyStart || history.Allows(note)) moves.Add(new(wanted, history, note));
         }
         return moves;
+
+        bool IsMirrored(string topic) =>
+            copy.Originals.Any(one => one.Topic == topic && new GroupOffsetHistory(context, copy.Group.Id, one.TopicPartition).WasCopied);
     }
 
     private async Task<bool> TryCommitAsync(GroupListing group, IEnumerable<TopicPartitionOffset> positions)

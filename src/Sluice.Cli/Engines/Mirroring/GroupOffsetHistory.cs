@@ -12,6 +12,9 @@ internal sealed class GroupOffsetHistory(MirrorContext context, string group, To
     /// <summary>The same note is written here afterwards. It has its own name, so that a slow mirror can't replace a newer note.</summary>
     public string ReceiptName => $"committed-{NoteName}";
 
+    /// <summary>True if a mirror has ever copied this position, in whichever direction.</summary>
+    public bool WasCopied => FindLast() is not (null, null);
+
     /// <summary>
     /// Returns true if a position that the target has already must be noted: its receipt is missing, or only the source's has changed.
     /// </summary>

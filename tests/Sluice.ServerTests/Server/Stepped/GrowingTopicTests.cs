@@ -1,0 +1,79 @@
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Protocol.Wire;
+using Xunit;
+
+namespace Sluice.Tests.Server.Stepped;
+
+/// <summary>A partition is added to a topic that groups read. The settings only fit the offsets topic to a single node.</summary>
+public sealed class GrowingTopicTests
+{
+    private static readonly (string, string)[] OneNode = [("offsets.topic.replication.factor", "1"), ("offsets.topic.num.partitions", "1")];
+
+    [Fact]
+    public void A_group_that_reads_the_topic_starts_at_zero_also_after_a_restart_and_a_later_group_does_not()
+    {
+        SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(OneNode));
+        SteppedClient client = Prepare(node);
+
+        AddPartition(client);
+        client.Produce("t", 1, Batches.Of("first"));
+        node.RunFor(1_000);
+        Assert.Equal(ErrorCode.None, client.CommitOffset("later", "t", 0, 0));
+        node.Kill();
+        node.Start();
+        client = node.Connect();
+        node.RunFor(1_000);
+
+        Assert.Equal((ErrorCode.None, 0), client.FetchOffset("g", "t", 1));
+        Assert.Equal((ErrorCode.None, -1), client.FetchOffset("later", "t", 1));
+    }
+
+    [Fact]
+    public void A_classic_member_that_has_committed_nothing_starts_at_zero()
+    {
+        SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(OneNode));
+        SteppedClient client = Prepare(node);
+        var subscription = new WireWriter();
+        subscription.WriteInt16(0);
+        new ConsumerProtocolSubscription { Topics = ["t"] }.Write(subscription, 0);
+        var join = new JoinGroupRequest
+        {
+            GroupId = "running", ProtocolType = "consumer", SessionTimeoutMs = 30_000, RebalanceTimeoutMs = 30_000,
+            Protocols = [new() { Name = "range", Metadata = subscription.Written.ToArray() }],
+        };
+        Assert.Equal(0, client.Call<JoinGroupResponse>(ApiKey.JoinGroup, 3, join).ErrorCode);
+
+        AddPartition(client);
+
+        Assert.Equal((ErrorCode.None, 0), client.FetchOffset("running", "t", 1));
+        Assert.Equal((ErrorCode.None, -1), client.FetchOffset("running", "t", 0));
+    }
+
+    [Fact]
+    public void A_setting_leaves_the_start_to_the_consumers()
+    {
+        SteppedNode node = SteppedNode.Running(options: SteppedOptions.With([.. OneNode, ("sluice.group.read.added.partitions", "false")]));
+        SteppedClient client = Prepare(node);
+
+        AddPartition(client);
+
+        Assert.Equal((ErrorCode.None, -1), client.FetchOffset("g", "t", 1));
+    }
+
+    private static SteppedClient Prepare(SteppedNode node)
+    {
+        SteppedClient client = node.Connect();
+        client.CreateTopic("t");
+        client.FindCoordinator("g");
+        Assert.Equal(ErrorCode.None, client.CommitOffset("g", "t", 0, 0));
+        return client;
+    }
+
+    private static void AddPartition(SteppedClient client)
+    {
+        var request = new CreatePartitionsRequest { Topics = [new() { Name = "t", Count = 2, Assignments = null }], TimeoutMs = 1000 };
+        Assert.Equal(0, client.Call<CreatePartitionsResponse>(ApiKey.CreatePartitions, 3, request).Results[0].ErrorCode);
+        client.Settle();
+    }
+}
