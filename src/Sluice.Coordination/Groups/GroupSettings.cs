@@ -65,6 +65,9 @@ public sealed record GroupSettings
     /// <summary><c>offsets.retention.minutes</c>, in milliseconds.</summary>
     public long OffsetsRetentionMs { get; init; } = 10_080L * 60_000;
 
+    /// <summary>True if <c>offsets.retention.minutes</c> isn't set. Older offsets then stay while they point into their logs.</summary>
+    public bool KeepsOffsetsInLog { get; init; }
+
     /// <summary><c>offsets.retention.check.interval.ms</c></summary>
     public long OffsetsRetentionCheckIntervalMs { get; init; } = 600_000;
 

@@ -52,6 +52,10 @@ public sealed class GroupShard : CoordinatorShard
     /// <summary>Begins to carry out a change, on the lane of the shard.</summary>
     public Action<ShareStateChange> ChangeShareStates { get; init; } = static _ => { };
 
+    /// <summary>Asks the leaders where logs begin. Calls back once, on the lane of the shard, with the starts that were found.</summary>
+    internal Action<AssignedPartition[], Action<Dictionary<AssignedPartition, long>>> FindLogStarts { get; init; } =
+        static (_, onFound) => onFound([]);
+
     /// <summary>All groups, in no particular order.</summary>
     public IReadOnlyCollection<Group> Groups => _groups.Values;
 

@@ -7,6 +7,7 @@ namespace Sluice.Coordination.Offsets;
 /// <summary>
 /// Deletes expired offsets and groups that have neither offsets nor members, from time to time, and the offsets of deleted topics at once.
 /// Share groups stay until they are deleted. The offsets of a topic that can be restored are moved instead (<see cref="KeptOffsets"/>).
+/// Some offsets outlast their time (<see cref="IdleOffsets"/>).
 /// Only timers do it, because the host fires a timer again if the deletions could not be written.
 /// </summary>
 internal sealed class OffsetCleaner
@@ -26,6 +27,7 @@ internal sealed class OffsetCleaner
 
     private readonly GroupShard _shard;
     private readonly OffsetStore _store;
+    private readonly IdleOffsets _idle;
     private readonly ShardTimer _expiry;
     private readonly ShardTimer _topicDeletion;
     private readonly ExpiryClock _clock = new();
@@ -36,6 +38,7 @@ internal sealed class OffsetCleaner
     {
         _shard = shard;
         _store = store;
+        _idle = new IdleOffsets(shard, store);
         _expiry = new ShardTimer(DeleteUnused);
         _topicDeletion = new ShardTimer(decision => Clean(_topicDeletion!, decision, onlyDeletedTopics: true));
     }
@@ -75,7 +78,9 @@ internal sealed class OffsetCleaner
 
     private void DeleteUnused(Decision decision)
     {
+        _idle.BeginRound(decision.Cluster.SettingsOf(""), _clock.TimeMs(decision.Now, decision.NowMs));
         if (!Clean(_expiry, decision, onlyDeletedTopics: false)) return;
+        decision.Then(_idle.EndRound);
         decision.Then(() => SetNextCheck(decision));
         decision.Then(_shard.Streams.Descriptions.OnCleanedUp);
     }
@@ -95,6 +100,7 @@ internal sealed class OffsetCleaner
         {
             bool isUnused = DeleteOffsets(group, decision, onlyDeletedTopics, ref room, out int expired);
             if (expired > 0) decision.Note(new ShardNote(NoteKind.OffsetsExpired, group.Id, Count: expired));
+            if (expired > 0 && _idle.MustMakeRoom(group)) decision.Note(new ShardNote(NoteKind.OffsetsEvicted, group.Id));
             if (isUnused && !onlyDeletedTopics && group is { IsEmpty: true, Type: not GroupType.Share })
             {
                 room -= RecordsPerGroup * (group.Id.Length + RecordOverhead);
@@ -115,7 +121,8 @@ internal sealed class OffsetCleaner
         expired = 0;
         bool isUnused = !_store.Pending.Has(group.Id);
         if (!_store.TryFind(group.Id, out GroupOffsets? offsets)) return isUnused;
-        long retentionMs = decision.Cluster.SettingsOf(group.Id).OffsetsRetentionMs;
+        GroupSettings settings = decision.Cluster.SettingsOf(group.Id);
+        bool keepsOffsetsInLog = settings.KeepsOffsetsInLog && !_idle.MustMakeRoom(group);
         long nowMs = _clock.TimeMs(decision.Now, decision.NowMs);
         Predicate<string>? subscriptions = null;
         foreach (TopicOffsets topic in offsets.Topics)
@@ -136,9 +143,10 @@ internal sealed class OffsetCleaner
                 bool isDeleted = info is null
                     ? offset.TopicId.IsZero || _store.Topics.Contains(topic.Topic) || KeptOffsets.IsParked(topic.Topic, in offset)
                     : !offset.BelongsTo(info.Id);
-                if (!isDeleted && (!mayExpire || !IsExpired(group, in offset, retentionMs, nowMs)
+                if (!isDeleted && (!mayExpire || !IsExpired(group, in offset, settings.OffsetsRetentionMs, nowMs)
                     || (isSubscribed ??= (subscriptions ??= group.ReadSubscriptions())(topic.Topic))
-                    || _store.Pending.Has(group.Id, topic.Topic, offset.Partition)))
+                    || _store.Pending.Has(group.Id, topic.Topic, offset.Partition)
+                    || (keepsOffsetsInLog && offset.ExpireTimestampMs < 0 && _idle.MayPointIntoLog(info, in offset))))
                 {
                     isUnused = false;
                     continue;

@@ -12,6 +12,9 @@ public enum NoteKind
     /// <summary>Offsets of the group were deleted because of their age.</summary>
     OffsetsExpired,
 
+    /// <summary>Offsets of an idle group were deleted although they may still point into their logs, because memory is short.</summary>
+    OffsetsEvicted,
+
     /// <summary>The group keeps its assignment, because there is no memory for a larger one.</summary>
     AssignmentPostponed,
 

@@ -134,6 +134,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             MaxMessageBytes = new TopicOrGroupConfig(SettingScope.Topic, ofTopic, layers).Int("max.message.bytes"),
             OffsetMetadataMaxBytes = layers.Int("offset.metadata.max.bytes"),
             OffsetsRetentionMs = layers.Long("offsets.retention.minutes") * 60_000,
+            KeepsOffsetsInLog = layers.FindSet("offsets.retention.minutes") is null,
             OffsetsRetentionCheckIntervalMs = layers.Long("offsets.retention.check.interval.ms"),
             ReadsAddedPartitions = layers.Boolean(OwnSettings.ReadAddedPartitions),
             Streams = ReadStreams(new TopicOrGroupConfig(SettingScope.Group, new Dictionary<string, string>(), layers)),

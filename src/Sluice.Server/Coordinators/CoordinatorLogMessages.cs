@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Sluice.Server.Coordinators;
 
-/// <summary>What is logged about coordinators: events 85 to 88, and 130 to 138.</summary>
+/// <summary>What is logged about coordinators: events 85 to 88, and 128 to 138.</summary>
 internal static partial class CoordinatorLogMessages
 {
     [LoggerMessage(85, LogLevel.Error, "A request or timer of the coordinator of {Partition} failed. Nothing was changed.")]
@@ -32,6 +32,11 @@ internal static partial class CoordinatorLogMessages
     [LoggerMessage(133, LogLevel.Information,
         "{Count} offsets of group {Group} have expired, because they were not used for too long (offsets.retention.minutes).")]
     public static partial void OffsetsExpired(this ILogger log, int count, string group);
+
+    [LoggerMessage(128, LogLevel.Warning,
+        "Memory for groups is short, so the groups that have been idle longest lose their offsets, such as {Group}. If they return, "
+        + "auto.offset.reset decides where they start. Delete unused groups, or add memory.")]
+    public static partial void OffsetsEvicted(this ILogger log, string group);
 
     [LoggerMessage(134, LogLevel.Warning,
         "Group {Group} gets no new assignment. Either the account groups gets no more memory: delete groups, or add memory. Or its "

@@ -24,7 +24,9 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
 
     public void Write(in ShardNote note, Instant now)
     {
-        if (note.Kind is NoteKind.AssignmentPostponed or NoteKind.TransactionRefused or NoteKind.DescriptionRefused) Warn(in note, now);
+        bool isWarning = note.Kind
+            is NoteKind.AssignmentPostponed or NoteKind.TransactionRefused or NoteKind.DescriptionRefused or NoteKind.OffsetsEvicted;
+        if (isWarning) Warn(in note, now);
         else if (log.IsEnabled(LogLevel.Information)) Inform(in note, now);
     }
 
@@ -37,6 +39,7 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
         string user = LogMessageText.Quote(note.Member ?? "");
         if (note.Kind == NoteKind.TransactionRefused) log.TransactionRefused(quoted, user);
         else if (note.Kind == NoteKind.DescriptionRefused) log.DescriptionRefused(quoted, note.Reason);
+        else if (note.Kind == NoteKind.OffsetsEvicted) log.OffsetsEvicted(quoted);
         else log.AssignmentPostponed(quoted);
     }
 

@@ -25,6 +25,9 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     /// <summary>Carries out what a share group asks of its states. Must be set before this node leads a partition.</summary>
     public Action<ShareStateChange, ShardHost<GroupShard>, ProcessorLoop>? ChangeShareStates { get; set; }
 
+    /// <summary>Returns what a loop uses to find the starts of logs. Must be set before this node leads a partition.</summary>
+    public Func<ProcessorLoop, LogBoundRequests>? LogStartsOf { get; set; }
+
     /// <summary>The number of lanes that have shards.</summary>
     public int LoopCount => Loops.Length;
 
@@ -84,6 +87,8 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
         OnDescription = what => shards.Loop.Counters.Descriptions[(int)what]++,
         PendingMemory = _pendingMemory[shards.Loop],
         ChangeShareStates = change => ChangeShareStates!(change, host, shards.Loop),
+        FindLogStarts = (partitions, onFound) =>
+            shards.Lane.Post(new LogStartSearch(partitions, LogStartsOf!(shards.Loop), Services.Cluster, onFound)),
     };
 
     protected override void OnNoted(ProcessorLoop loop, GroupShard shard, ShardNote note)

@@ -65,6 +65,7 @@ internal sealed class NodeParts
         TopicCreation = new AutoTopicCreation(Metadata, settings, seams.Loggers.Server);
         ShareStates = NodeCoordinators.CreateShareStates(settings, seams, this);
         Groups.ChangeShareStates = ShareStates.Change;
+        Groups.LogStartsOf = loop => ShareStates.ClientOf(loop).LogStarts;
         Sharing = NodeCoordinators.CreateSharing(seams, this);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
         Schedules = NodeCoordinators.CreateSchedules(settings, seams, this, events.OnLaneFailed);

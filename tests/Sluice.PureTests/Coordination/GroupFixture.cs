@@ -56,6 +56,9 @@ internal sealed class GroupFixture
 
     public MemoryAccount PendingMemory { get; } = MemoryAccount.Fixed(100_000);
 
+    /// <summary>Where the logs of all partitions begin, or null if their leaders don't answer.</summary>
+    public long? LogStart { get; set; }
+
     /// <summary>If set, writes fail with this error.</summary>
     public ErrorCode WriteError { get; set; }
 
@@ -167,8 +170,14 @@ internal sealed class GroupFixture
         return starts[_random.NextInt(starts.Length)];
     }
 
-    private GroupShard CreateShard() =>
-        new() { Memory = Memory, PendingMemory = new(PendingMemory), ChangeShareStates = ShareChanges.Enqueue };
+    private GroupShard CreateShard() => new()
+    {
+        Memory = Memory,
+        PendingMemory = new(PendingMemory),
+        ChangeShareStates = ShareChanges.Enqueue,
+        FindLogStarts = (partitions, onFound) =>
+            onFound(LogStart is { } start ? partitions.ToDictionary(static one => one, _ => start) : []),
+    };
 
     /// <summary>Runs a decision. Returns the error of the write.</summary>
     public ErrorCode Run(Action<GroupShard, Decision> decide)

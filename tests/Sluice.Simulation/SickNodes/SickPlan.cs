@@ -40,6 +40,7 @@ internal sealed class SickPlan
 
             // A wrong clock gets many chances to expire something.
             ("log.initial.task.delay.ms", "1"), ("log.retention.check.interval.ms", $"{200 + random.NextInt(2000)}"),
+            ("offsets.retention.minutes", "10080"), // unless it is set, offsets that point into the log never expire
             ("offsets.retention.check.interval.ms", $"{200 + random.NextInt(2000)}"),
             ("producer.id.expiration.check.interval.ms", $"{200 + random.NextInt(2000)}"),
         ];

@@ -36,7 +36,7 @@ internal sealed class DltReplay : FriendlyCommand
         Add(_only);
         Remarks = $"""
             {OtherGroups}
-            The group sluice-replay.TOPIC remembers what was sent, for as long as the cluster keeps offsets (7 days by default).
+            The group sluice-replay.TOPIC remembers what was sent, for as long as the cluster keeps its offsets.
             Records that fail again wait for the next replay. After a kill, that one repeats up to {Replayer.BatchRecords} records.
             """;
         Examples =

@@ -30,7 +30,9 @@ internal sealed class ShareStateClient(ShareCoordinator coordinator, AutoTopicCr
     private int _calls;
     private bool _isClosed;
 
-    public LogEndRequests LogEnds { get; } = new(coordinator.Links, loop);
+    public LogBoundRequests LogEnds { get; } = new(coordinator.Links, loop, findsStarts: false);
+
+    public LogBoundRequests LogStarts { get; } = new(coordinator.Links, loop, findsStarts: true);
 
     public BrokerProducer Letters { get; } = new(coordinator.Links, coordinator.Services, loop);
 
@@ -75,6 +77,7 @@ internal sealed class ShareStateClient(ShareCoordinator coordinator, AutoTopicCr
         _isClosed = true;
         _requests.Close();
         LogEnds.Close();
+        LogStarts.Close();
         Letters.Close();
         _reminders.Close();
     }

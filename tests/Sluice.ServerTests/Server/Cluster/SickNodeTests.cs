@@ -377,6 +377,7 @@ public sealed class SickNodeTests
         var cluster = new SickCluster(settings:
         [
             ("log.retention.check.interval.ms", "200"), ("offsets.retention.check.interval.ms", "200"), ("sluice.demotion.enable", "false"),
+            ("offsets.retention.minutes", "10080"),
         ]);
         int partition = cluster.PartitionLedBy(cluster.Sick);
         Assert.Equal(ErrorCode.None, cluster.Produce(cluster.Sick, partition, acks: -1));

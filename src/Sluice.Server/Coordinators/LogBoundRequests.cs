@@ -1,18 +1,18 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
-using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 
-namespace Sluice.Server.Shares.States;
+namespace Sluice.Server.Coordinators;
 
-/// <summary>Finds the high watermarks of partitions, for the lag of share groups. Owned by a processor loop.</summary>
-internal sealed class LogEndRequests(BrokerLinks links, ProcessorLoop loop)
+/// <summary>Asks the leaders of partitions for their high watermarks, or else for their log starts. Owned by a processor loop.</summary>
+internal sealed class LogBoundRequests(BrokerLinks links, ProcessorLoop loop, bool findsStarts)
     : BrokerRequests<TopicPartition, TopicPartition, (ErrorCode Error, long Offset)>(links, loop)
 {
     private const int Consumer = -1;
     private const long Latest = -1;
+    private const long Earliest = -2;
 
     private readonly PublishedView _view = links.View;
 
@@ -26,10 +26,11 @@ internal sealed class LogEndRequests(BrokerLinks links, ProcessorLoop loop)
             Send(leader, name, name, onFound);
             return;
         }
-        long end = -1;
+        (long Start, long End) bounds = (-1, -1);
         ErrorCode error = view.Topics.FindPartition(name.Topic, name.Partition, out Partition? partition);
-        if (error == ErrorCode.None) error = partition!.UseLogAsLeader(-1, ref end, static (log, _, ref at) => at = log.HighWatermark);
-        onFound((error, end));
+        if (error == ErrorCode.None)
+            error = partition!.UseLogAsLeader(-1, ref bounds, static (log, _, ref at) => at = (log.LogStartOffset, log.HighWatermark));
+        onFound((error, findsStarts ? bounds.Start : bounds.End));
     }
 
     protected override (ErrorCode Error, long Offset) ResultOf(ErrorCode error) => (ErrorCode.LeaderNotAvailable, -1);
@@ -38,7 +39,7 @@ internal sealed class LogEndRequests(BrokerLinks links, ProcessorLoop loop)
     {
         var topics = items.GroupBy(
             static item => item.Topic,
-            static item => new ListOffsetsRequestPartition { PartitionIndex = item.Partition, Timestamp = Latest },
+            item => new ListOffsetsRequestPartition { PartitionIndex = item.Partition, Timestamp = findsStarts ? Earliest : Latest },
             static (name, partitions) => new ListOffsetsRequestTopic { Name = name, Partitions = [.. partitions] });
         return new PeerRequest<ListOffsetsResponse>(
             ApiKey.ListOffsets,
