@@ -29,6 +29,28 @@ internal static class OwnResponses
         ["IncrementalAlterConfigs: alter: logger level LOUD"] = "Sluice has this logger, so the text is about the level",
     };
 
+    /// <summary>The defaults that differ, as <c>docs/expect/differences.md</c> explains.</summary>
+    private static readonly (string Name, string OfKafka, string OfSluice)[] Defaults =
+    [
+        ("delete.retention.ms", "86400000", "604800000"),
+        ("log.cleaner.delete.retention.ms", "86400000", "604800000"),
+    ];
+
+    /// <summary>Puts Sluice's defaults into Kafka's responses. A value that was set has another source than 5, and stays.</summary>
+    public static string WithOwnDefaults(string recorded)
+    {
+        foreach ((string name, string ofKafka, string ofSluice) in Defaults)
+        {
+            foreach (string source in (string[])["ConfigSource=5", "Source=5"])
+            {
+                recorded = recorded.Replace(
+                    $"Name=\"{name}\" Value=\"{ofKafka}\" {source}", $"Name=\"{name}\" Value=\"{ofSluice}\" {source}",
+                    StringComparison.Ordinal);
+            }
+        }
+        return recorded;
+    }
+
     /// <summary>True when Sluice responds to the request in its own way.</summary>
     public static bool Contains(string row) => Reasons.ContainsKey(row);
 }

@@ -21,7 +21,7 @@ public sealed class ResponseTests(RespondingNode node) : IClassFixture<Respondin
     public void Sluice_responds_like_Apache_Kafka(string area)
     {
         Dictionary<(string Row, short Version), string> expected = ResponseRecorder.Read(
-            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Recorded", $"{area}.txt")));
+            OwnResponses.WithOwnDefaults(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Recorded", $"{area}.txt"))));
         IReadOnlyList<RecordedResponse> responses = ResponseRecorder.Record(
             ResponseRecorder.Areas.First(one => one.Name == area).Rows, node.Host, node.Port, node.ControllerPort);
         var differences = new List<string>();

@@ -99,12 +99,12 @@ public sealed class RestoreTests : IAsyncLifetime
     {
         await CommitAsync("a=1");
         await RestartAsync();
-        _local.Clock.Shift += TimeSpan.FromDays(2);
+        _local.Clock.Shift += TimeSpan.FromDays(8);
         Assert.Equal((0, "a=1"), await RestartAsync());
 
         await (await WriteAsync("a")).AbortAsync(); // It leaves the same gap as compaction does.
         await _cluster.AdvanceAsync(TimeSpan.FromMilliseconds(100));
-        _local.Clock.Shift += TimeSpan.FromDays(2);
+        _local.Clock.Shift += TimeSpan.FromDays(8);
 
         Assert.Equal((1, "a=1"), await RestartAsync());
         Assert.Contains("delete.retention.ms", Assert.Single(_local.Warnings), StringComparison.Ordinal);

@@ -165,20 +165,44 @@ public sealed class LogCleanerTests
     }
 
     [Fact]
+    public void A_tombstone_outlasts_a_weekend_but_not_a_week()
+    {
+        const long HourMs = 3_600_000;
+        SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(
+            ("log.cleaner.backoff.ms", "200"), ("log.initial.task.delay.ms", "0"), ("log.retention.check.interval.ms", "500")));
+        SteppedClient client = node.Connect();
+        client.CreateTopic("c", 1, ("cleanup.policy", "compact"), ("segment.ms", "1000"));
+        Write(node, client, "c", "gone", "old value");
+        Write(node, client, "c", "gone", null);
+        Write(node, client, "c", "kept", "value");
+
+        Assert.Equal([1, 2], ListOffsetsAfter(0));
+        Assert.Equal([1, 2], ListOffsetsAfter(63 * HourMs));
+        Assert.Equal([2], ListOffsetsAfter(5 * 24 * HourMs));
+
+        long[] ListOffsetsAfter(long timeMs)
+        {
+            node.Time.JumpWall(timeMs);
+            node.RunFor(10_000);
+            return [.. client.ReadAll("c").Select(static record => record.Offset)];
+        }
+    }
+
+    [Fact]
     public void A_deletion_stays_visible_if_the_clock_is_ahead_for_a_moment()
     {
-        const int TwoDaysMs = 2 * 24 * 3600 * 1000; // delete.retention.ms is one day
+        const int EightDaysMs = 8 * 24 * 3600 * 1000; // delete.retention.ms is one week
         _client.CreateTopic("c", 1, ("cleanup.policy", "compact"));
         Write(_node, _client, "c", "gone", "old value");
         Write(_node, _client, "c", "gone", null);
         for (int i = 0; i < 10; i++) Write("c", "k");
         _node.RunFor(400_000); // until the clock was compared
 
-        _node.Time.JumpWall(TwoDaysMs);
+        _node.Time.JumpWall(EightDaysMs);
         long before = CleanerOffset();
         for (int i = 0; i < 6; i++) Write("c", "k");
         _node.RunUntil(() => CleanerOffset() > before);
-        _node.Time.JumpWall(-TwoDaysMs);
+        _node.Time.JumpWall(-EightDaysMs);
 
         Assert.Contains(_client.ReadAll("c"), static record => record.Offset == 1);
     }
