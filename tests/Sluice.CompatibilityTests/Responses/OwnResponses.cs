@@ -34,6 +34,7 @@ internal static class OwnResponses
     [
         ("delete.retention.ms", "86400000", "604800000"),
         ("log.cleaner.delete.retention.ms", "86400000", "604800000"),
+        ("share.isolation.level", "read_uncommitted", "read_committed"),
     ];
 
     /// <summary>Puts Sluice's defaults into Kafka's responses. A value that was set has another source than 5, and stays.</summary>

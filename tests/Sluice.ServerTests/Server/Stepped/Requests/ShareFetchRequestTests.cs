@@ -333,9 +333,18 @@ public sealed class ShareFetchRequestTests
 
     [Fact]
     [TakesEffect("share.isolation.level")]
+    public void A_group_that_asks_for_it_gets_the_records_of_open_transactions()
+    {
+        _admin.AlterGroup("g", ("share.isolation.level", "read_uncommitted"));
+        _admin.DeleteRecords("t", 0, 5);
+        Assert.Equal(ErrorCode.None, _admin.Ask(_admin.InitTransactions().Produce("t", 0, 0, "open")));
+
+        Assert.Equal("5-5#1", Join().Fetch());
+    }
+
+    [Fact]
     public void Deleted_and_aborted_records_are_passed_over()
     {
-        _admin.AlterGroup("g", ("share.isolation.level", "read_committed"));
         _admin.DeleteRecords("t", 0, 4);
         TransactionRequests producer = _admin.InitTransactions();
         Assert.Equal(ErrorCode.None, _admin.Ask(producer.Produce("t", 0, 0, "aborted")));
