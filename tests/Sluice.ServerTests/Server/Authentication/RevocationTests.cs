@@ -14,7 +14,7 @@ public sealed class RevocationTests
 
     private readonly SteppedCluster _cluster = new(
         3, seed: 1, isDynamic: false,
-        [.. SteppedLogins.Plain("admin", "alice"), ("delegation.token.secret.key", "key"), (RevokedCredentials.Setting, "true")],
+        [.. SteppedLogins.Plain("admin", "alice"), ("delegation.token.secret.key", "key")],
         rolesOf: static _ => ProcessRoles.Broker | ProcessRoles.Controller);
 
     private readonly SteppedClient _admin;
