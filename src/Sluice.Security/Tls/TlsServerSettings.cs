@@ -49,6 +49,9 @@ public sealed class TlsServerSettings
     /// <summary>True if clients can log in with a certificate of any authority that the operating system trusts.</summary>
     public bool TrustsPublicClients => ClientAuth != TlsClientAuth.None && _trust.IsDefault;
 
+    /// <summary>The same, unless <c>javax.net.ssl.trustStore</c> names other authorities.</summary>
+    public bool TrustsSystemForClients => TrustsPublicClients && _trust.UsesSystemRoots;
+
     /// <summary>Reads the settings and their files. It may block.</summary>
     /// <exception cref="SecurityConfigException">A setting or a file is wrong.</exception>
     public static TlsServerSettings Load(SecurityConfig config) => new(config);

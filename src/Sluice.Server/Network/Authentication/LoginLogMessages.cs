@@ -33,7 +33,7 @@ internal static partial class LoginLogMessages
     public static partial void NoCredential(this ILogger log, string listener, string reason);
 
     [LoggerMessage(218, LogLevel.Warning, "Listener {Listener} has ssl.client.auth but no trust store, so it accepts the certificates of "
-        + "all authorities that the system or javax.net.ssl.trustStore trusts. Set ssl.truststore.location.")]
+        + "all authorities in javax.net.ssl.trustStore. Set ssl.truststore.location.")]
     public static partial void NoTrustStore(this ILogger log, string listener);
 
     [LoggerMessage(215, LogLevel.Warning, "Clients of listener {Listener} send their passwords without encryption (PLAIN on "

@@ -139,7 +139,7 @@ internal sealed class NodeSecurity
     private void LoadListener(ListenerConfig config, bool connects)
     {
         LoadTls(config, accepts: true, connects);
-        if (_tls.GetValueOrDefault(config.Name) is { Server.TrustsPublicClients: true }) _seams.Loggers.Network.NoTrustStore(config.Name);
+        CheckTrustStore(config);
         if (connects && _tls.GetValueOrDefault(config.Name)?.Server is { } own && own.FindRefusal(own) is { } refusal)
             _seams.Loggers.Network.NoCredential(config.Name, $"If they have its trust store, they refuse its certificate. {refusal}");
         DescriptorShares shares = _seams.Descriptors;
@@ -150,6 +150,15 @@ internal sealed class NodeSecurity
         int maxFrameBytes = (int?)config.FindNumber("sasl.server.max.receive.size") ?? DefaultFrameBytes;
         _listeners[config.Name] = new ListenerSecurity(
             _tls.GetValueOrDefault(config.Name), config.UsesSasl ? LoadMechanisms(config) : null, maxFrameBytes, logins);
+    }
+
+    private void CheckTrustStore(ListenerConfig config)
+    {
+        if (_tls.GetValueOrDefault(config.Name)?.Server is not { TrustsPublicClients: true } server) return;
+        const string Setting = "ssl.truststore.location";
+        if (!server.TrustsSystemForClients) _seams.Loggers.Network.NoTrustStore(config.Name);
+        else Report(config, new SecurityConfigException(Setting, "It has ssl.client.auth but no trust store, so anybody with a certificate "
+            + $"from a public authority could log in. Add the line {Setting}=FILE, with the authorities of your clients in that file."));
     }
 
     private void LoadTls(ListenerConfig config, bool accepts, bool connects)

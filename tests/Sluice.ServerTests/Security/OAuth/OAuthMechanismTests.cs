@@ -187,6 +187,10 @@ public sealed class OAuthMechanismTests
         Assert.Contains($"expected.{claim}", Assert.Throws<SecurityConfigException>(() => Create(none, waiver + "false")).Message);
     }
 
+    [Fact]
+    public void Without_an_expected_issuer_a_listener_does_not_start_and_shows_the_line_to_add() => Assert.Contains(
+        "sasl.oauthbearer.expected.issuer=", Assert.Throws<SecurityConfigException>(() => Create("expected.issuer=")).Message);
+
     private OAuthMechanism Create(params string[] settings)
     {
         var listeners = new OAuthListeners(_log);

@@ -117,11 +117,11 @@ public sealed class ReplacedTrustTests
     }
 
     [Fact]
-    public void A_listener_that_checks_clients_without_a_trust_store_is_warned_about()
+    public void A_listener_that_checks_clients_without_a_trust_store_stops_the_start_and_shows_the_line_to_add()
     {
-        var node = SteppedNode.Running(1, SteppedOptions.With(
-            [.. SecureNode.Settings(("ssl.client.auth", "required")).Where(static one => one.Name != "ssl.truststore.certificates")]));
+        SteppedOptions options = SteppedOptions.With(
+            [.. SecureNode.Settings(("ssl.client.auth", "required")).Where(static one => one.Name != "ssl.truststore.certificates")]);
 
-        node.Log.AssertLogged("Listener SSL has ssl.client.auth but no trust store");
+        Assert.Contains("ssl.truststore.location=FILE", Assert.Throws<SettingsException>(() => SteppedNode.Running(1, options)).Message);
     }
 }

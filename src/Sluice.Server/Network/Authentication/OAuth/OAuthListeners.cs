@@ -24,8 +24,8 @@ internal sealed partial class OAuthListeners(ILogger log)
             "sasl.server.callback.handler.class", SignedHandler, "OAuthBearerUnsecuredValidatorCallbackHandler");
         if (settings.Text(SigningKeys.UrlSetting) is not null)
         {
-            CheckExpected(settings, JwtValidator.AudienceSetting, JwtValidator.AnyAudienceSetting);
-            CheckExpected(settings, JwtValidator.IssuerSetting, JwtValidator.AnyIssuerSetting);
+            CheckExpected(settings, JwtValidator.AudienceSetting, JwtValidator.AnyAudienceSetting, isWaivedIfUnset: true);
+            CheckExpected(settings, JwtValidator.IssuerSetting, JwtValidator.AnyIssuerSetting, isWaivedIfUnset: false);
             _keys.Add(new SigningKeys(settings, log));
             return new OAuthMechanism(new JwtValidator(settings, _keys[^1], log));
         }
@@ -61,12 +61,19 @@ internal sealed partial class OAuthListeners(ILogger log)
         for (int i = 0; i < _keys.Count; i++) _keys[i].RefreshOn(createLane($"oauth-keys-{i}"));
     }
 
-    /// <summary>Kafka 4.4 also refuses if the waiver is not set at all. That would stop nodes whose files have worked so far.</summary>
-    private void CheckExpected(OAuthSettings settings, string expected, string waiver)
+    /// <summary>
+    /// A provider may sign for all its tenants with the same keys, so only the issuer tells them apart. Without an expected audience, and
+    /// without a waiver, only tokens that name none are accepted.
+    /// </summary>
+    private void CheckExpected(OAuthSettings settings, string expected, string waiver, bool isWaivedIfUnset)
     {
         if (settings.Text(expected) is not null) return;
-        if (settings.Text(waiver) is not null && !settings.IsTrue(waiver))
-            throw new SecurityConfigException(expected, $"{expected} is missing, and {waiver} is false. Set the first, or allow that.");
+        if (settings.Text(waiver) is null ? !isWaivedIfUnset : !settings.IsTrue(waiver))
+        {
+            throw new SecurityConfigException(expected, $"{expected} is missing, so tokens that are meant for others would be accepted. "
+                + $"Add the line {expected}=VALUE with the value from your tokens, or {waiver}=true to accept any.");
+        }
+
         LogUnchecked(log, expected);
     }
 
