@@ -19,8 +19,8 @@ public static unsafe class FileCalls
 
     private static readonly long PReadV2Number = Processor.IsX64 ? 327 : 286;
 
-    /// <summary>Opens a file and returns its descriptor.</summary>
-    public static SysResult Open(string path, OpenFlags flags, int mode = 0x1A4)
+    /// <summary>Opens a file and returns its descriptor. A new one is closed to all but its owner and group.</summary>
+    public static SysResult Open(string path, OpenFlags flags, int mode = 0b110_100_000)
     {
         int raw = (int)(flags & ~OpenFlags.Directory) | CloseOnExec;
         if ((flags & OpenFlags.Directory) != 0) raw |= Processor.IsX64 ? (int)OpenFlags.Directory : Arm64Directory;

@@ -35,8 +35,8 @@ public static unsafe class PathCalls
     /// <summary>Deletes a file.</summary>
     public static Errno Unlink(string path) => Retried(path, "", static (a, _) => Libc.Unlink(a));
 
-    /// <summary>Creates a directory with mode 0755.</summary>
-    public static Errno MakeDirectory(string path) => Retried(path, "", static (a, _) => Libc.MkDir(a, 0x1ED));
+    /// <summary>Creates a directory with mode 0750.</summary>
+    public static Errno MakeDirectory(string path) => Retried(path, "", static (a, _) => Libc.MkDir(a, 0b111_101_000));
 
     /// <summary>Deletes an empty directory.</summary>
     public static Errno RemoveDirectory(string path) => Retried(path, "", static (a, _) => Libc.RmDir(a));

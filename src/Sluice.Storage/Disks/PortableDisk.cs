@@ -34,8 +34,10 @@ public sealed class PortableDisk : IDisk
             DiskOpenMode.CreateNew => (FileMode.CreateNew, FileAccess.ReadWrite),
             _ => (FileMode.OpenOrCreate, FileAccess.ReadWrite),
         };
-        return Repeated("open", path, PortableFailure.IsUnshared,
+        PortableFile file = Repeated("open", path, PortableFailure.IsUnshared,
             () => new PortableFile(File.OpenHandle(Native(path), how, access, FileShare.ReadWrite | FileShare.Delete), path));
+        if (mode == DiskOpenMode.CreateNew) DenyOthers(path);
+        return file;
     }
 
     /// <inheritdoc/>
@@ -74,7 +76,9 @@ public sealed class PortableDisk : IDisk
     public void DenyOthers(string path) => FileModes.DenyOthers(path);
 
     /// <inheritdoc/>
-    public void CreateDirectory(string path) => Called("mkdir", path, () => Directory.CreateDirectory(Native(path)));
+    public void CreateDirectory(string path) => Called("mkdir", path, () => OperatingSystem.IsWindows()
+        ? Directory.CreateDirectory(Native(path))
+        : Directory.CreateDirectory(path, FileModes.OfDirectory));
 
     /// <inheritdoc/>
     public void Rename(string from, string to) => Repeated("rename", from, PortableFailure.MayBeInUse, () =>

@@ -20,6 +20,7 @@ public sealed class ConfigCheckTests : IDisposable
     [InlineData("num.partitions=3\nnum.partitions=1", "num.partitions", "sets it again")]
     [InlineData("listener.name.plaintext.ssl.keystore.location=/nowhere.p12", "listener.name.plaintext.ssl.keystore.location", "exist")]
     [InlineData(Tls + "ssl.keystore.location=$FILE", "ssl.keystore.location", "would not start")]
+    [InlineData("sasl.oauthbearer.jwks.endpoint.url=https://localhost/", "sasl.oauthbearer.expected.issuer", "won't start")]
     public void What_is_hardly_meant_gets_a_warning(string lines, string setting, string words)
     {
         string[] row = Assert.Single(Check(lines)).Split('\t');

@@ -27,6 +27,17 @@ public abstract class FileSystemConformance : DiskConformance, IDisposable
     }
 
     [Fact]
+    public void Other_users_can_neither_enter_a_new_folder_nor_read_a_new_file()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no file modes.");
+        Disk.CreateDirectory($"{Root}/t-0");
+        Disk.Open($"{Root}/journal", DiskOpenMode.CreateNew).Dispose();
+
+        Assert.All(["t-0", "journal"], name =>
+            Assert.False(OperatingSystem.IsWindows() || File.GetUnixFileMode($"{Root}/{name}").HasFlag(UnixFileMode.OtherRead)));
+    }
+
+    [Fact]
     public void A_file_counts_as_missing_only_if_the_system_says_so()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows says that a file with too long a name is missing.");
