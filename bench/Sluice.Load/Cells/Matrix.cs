@@ -123,9 +123,10 @@ internal static class Matrix
         new ShareCell("share-single", 1000, 1024, 1_000, MaxRecords: 1) { Counted = "records" },
         new ShareCell("share-cluster", 100, 16 << 10, 2_000, MaxRecords: 500) { Counted = "records", Nodes = 3 },
         .. ListClusterCells(),
+        .. ListManyPartitionsCells(),
     ];
 
-    /// <summary>The cells with three nodes, and then those with many partitions.</summary>
+    /// <summary>The cells with three nodes.</summary>
     private static Cell[] ListClusterCells() =>
     [
         // Three JVMs that share the cores compile for longer than the usual warm-up, so it has a least number of requests.
@@ -174,6 +175,10 @@ internal static class Matrix
             Title = "3 nodes: TLS, ACLs, lz4, 3 groups", Nodes = 3, Counted = "records", AlsoUnit = "ms p99 of the acknowledgement",
             WarmTimes = 9,
         },
+    ];
+
+    private static Cell[] ListManyPartitionsCells() =>
+    [
         new ManyPartitionsCell("node-5k", Topics: 5, PartitionsPerTopic: 1_000)
         {
             Title = "5,000 partitions", AlsoUnit = "s to stop", MostPairs = 3, KeepsDiskBusy = true,

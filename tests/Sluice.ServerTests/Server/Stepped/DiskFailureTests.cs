@@ -3,8 +3,8 @@ using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
-using Sluice.Storage.Logs;
 using Sluice.Storage.Journal;
+using Sluice.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped;
