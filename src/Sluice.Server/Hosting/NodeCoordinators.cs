@@ -57,6 +57,13 @@ internal static class NodeCoordinators
         parts.Groups.Lanes, parts.Groups.Services with { CommitTimeoutMs = settings.Int("share.coordinator.write.timeout.ms") },
         CreateLinks("share-states", settings, seams, parts), parts.TopicCreation);
 
+    /// <summary>Lets the groups reach other brokers through the clients that the share coordinator has for each loop.</summary>
+    public static void Connect(GroupCoordinator groups, ShareCoordinator shareStates)
+    {
+        groups.ChangeShareStates = shareStates.Change;
+        groups.LogStartsOf = loop => shareStates.ClientOf(loop).LogStarts;
+    }
+
     public static ScheduledDelivery CreateSchedules(
         BrokerSettings settings, NodeSeams seams, NodeParts parts, Action<Lane, Exception> fault)
     {

@@ -64,8 +64,7 @@ internal sealed class NodeParts
         Transactions = NodeCoordinators.CreateTransactions(settings, seams, this);
         TopicCreation = new AutoTopicCreation(Metadata, settings, seams.Loggers.Server);
         ShareStates = NodeCoordinators.CreateShareStates(settings, seams, this);
-        Groups.ChangeShareStates = ShareStates.Change;
-        Groups.LogStartsOf = loop => ShareStates.ClientOf(loop).LogStarts;
+        NodeCoordinators.Connect(Groups, ShareStates);
         Sharing = NodeCoordinators.CreateSharing(seams, this);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
         Schedules = NodeCoordinators.CreateSchedules(settings, seams, this, events.OnLaneFailed);
