@@ -63,7 +63,7 @@ public sealed class SettingsTests
     {
         await using TestConsole console =
             await TestConsole.StartAsync(cluster => cluster.Topic("orders").BrokerConfig["log.retention.hours"] = "2");
-        await console.SendAsync("PUT", Orders, new { name, value = "86400000" });
+        await console.SendAsync("PUT", Orders, new { name, value = "604800000" });
         await WaitForSourceAsync(console, Orders, name, "Topic");
         Assert.Equal(409, (await console.TryAsync("PUT", Orders, new { name, value })).Status);
     }

@@ -79,7 +79,8 @@ public abstract class JournaledLog : IDisposable
     }
 
     /// <summary>A batch ends with its value and the number of its headers.</summary>
-    private protected static string Read(LogFixture log) => string.Concat(log.ReadAll().Chunk(BatchBytes).Select(static batch => (char)batch[^2]));
+    private protected static string Read(LogFixture log) =>
+        string.Concat(log.ReadAll().Chunk(BatchBytes).Select(static batch => (char)batch[^2]));
 
     private protected static void Append(LogFixture log, char value) => log.AppendOk(new Batch { Fill = (byte)value });
 
