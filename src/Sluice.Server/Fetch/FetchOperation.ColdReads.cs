@@ -59,7 +59,6 @@ internal sealed partial class FetchOperation
         foreach (ref FetchPartition target in Targets)
         {
             if (target.Cold is { } cold) _coldReads.Add(target.Loaded = cold, keeps: isFirst);
-            if (target.Cold is { Length: > 0 }) Context.Connection.OnReadsBacklog();
             isFirst &= target.Cold is null && target.Records is null;
             target.ReleaseRecords();
         }

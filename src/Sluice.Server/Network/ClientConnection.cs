@@ -38,7 +38,6 @@ internal sealed class ClientConnection
     private bool _sendBlocked;
     private bool _servesFollower;
     private bool _hasFetched;
-    private bool _readsBacklog;
     private ColdSend? _coldSend;   // Reads the next bytes of a response from the disk.
     private ThrottleTimer? _throttle;
     private LoopAffinity _affinity;
@@ -299,17 +298,6 @@ internal sealed class ClientConnection
         _coldSend = null;
         _output.OnColdBytesRead(bytes);
         Loop.FlushLater(this);
-    }
-
-    /// <summary>
-    /// A fetch needs records from the disk. Its responses will be large, and the default send buffer would wake the loop about ten times
-    /// for each MiB. With TLS, a larger buffer saves nothing measurable, and would hold copies instead of pages of the file.
-    /// </summary>
-    internal void OnReadsBacklog()
-    {
-        if (_readsBacklog || _closed) return;
-        _readsBacklog = true;
-        if (Loop.Limits.GrowsSendBufferForFollowers && !IsEncrypted) _socket.GrowSendBuffer();
     }
 
     internal void OnResponseReady(RequestContext context)

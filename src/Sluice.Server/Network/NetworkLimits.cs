@@ -79,7 +79,7 @@ internal sealed record NetworkLimits(NetworkSettings Settings)
 
     /// <summary>
     /// True for a consumer, a mirror or a backup in another region: at 60 ms, the default would allow 3 MB a second. Nearby, the small
-    /// buffer is enough, and costs less CPU time for records that are in memory.
+    /// buffer is enough and costs less CPU time.
     /// </summary>
     public bool GrowsSendBufferForConsumer(IConnection socket) =>
         GrowsSendBufferForFollowers && socket.FindRoundTrip()?.TotalMilliseconds >= 5;

@@ -22,7 +22,6 @@ public sealed class MemoryConnection : IConnection
     private bool _senderWaits;
     private bool _hasEnded; // nothing more will be sent
     private bool _hasLostPacket;
-    private bool _hasGrownSendBuffer;
     private bool _disposed;
 
     private MemoryConnection(
@@ -50,12 +49,6 @@ public sealed class MemoryConnection : IConnection
 
     /// <summary>The same for both ends: the port of the one that has connected.</summary>
     internal int Number { get; private init; }
-
-    /// <summary>True if the other end has asked for a larger send buffer, which has no other effect in memory.</summary>
-    internal bool HasPeerGrownSendBuffer => _peer is { _hasGrownSendBuffer: true };
-
-    /// <inheritdoc/>
-    void IConnection.GrowSendBuffer() => _hasGrownSendBuffer = true;
 
     /// <inheritdoc/>
     public void Register(IPoller poller, object token)

@@ -1,4 +1,3 @@
-using Sluice.Base.Transports.Memory;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Storage.Disks;
@@ -63,21 +62,6 @@ public sealed class ColdReadTests
         Assert.Equal(Enumerable.Range(0, 41).Select(i => ((long)i, new string('x', 100_000))),
             Batches.Read(response.Responses[0].Partitions[0].Records));
         Assert.True(_watch.ColdReads > 0);
-    }
-
-    [Fact]
-    public void The_send_buffer_of_a_nearby_consumer_grows_only_when_it_reads_from_the_disk()
-    {
-        Produced("t", batches: 5, bytes: 100_000);
-        var socket = (MemoryConnection)_node.OpenSocket();
-        var consumer = new SteppedClient(_node, socket, "consumer");
-        consumer.Fetch(Large(1 << 20));
-        Assert.False(socket.HasPeerGrownSendBuffer);
-
-        MakeCold();
-        consumer.Fetch(Large(1 << 20));
-
-        Assert.True(socket.HasPeerGrownSendBuffer);
     }
 
     [Fact]
