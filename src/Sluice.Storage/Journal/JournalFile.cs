@@ -97,7 +97,8 @@ internal sealed class JournalFile(LogDirectory directory, IDisk disk, ulong gene
             }
 
             if (directory.IsOffline) return; // Its logs may have been released without a flush.
-            if (IsTorn || _writtenBytes == 0 || directory.IsBelowReserve || !TryPrepareNextUse()) Delete();
+            bool isWorthKeeping = !IsTorn && _writtenBytes > 0 && !directory.IsBelowReserve;
+            if (!isWorthKeeping || !TryPrepareNextUse()) Delete();
             disk.SyncDirectory(directory.Path);
             (Tickets, _isRetired) = ([], true);
         }

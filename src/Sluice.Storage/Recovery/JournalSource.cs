@@ -64,8 +64,8 @@ internal sealed class JournalSource(IDisk disk, JournalName name, string path) :
         if (_window.Length == 0) _window = new byte[Math.Min(File.Length, WindowBytes)];
         bool hasEnd = _loaded.Length > 0 && _loaded.Length < _window.Length;
         long offset = position - _loaded.Start;
-        if (offset < 0 || offset > _loaded.Length || (offset + count > _loaded.Length && !hasEnd))
-            (_loaded, offset) = ((position, File.ReadAt(position, _window)), 0);
+        bool beginsInWindow = offset >= 0 && offset <= _loaded.Length, needsMore = offset + count > _loaded.Length && !hasEnd;
+        if (!beginsInWindow || needsMore) (_loaded, offset) = ((position, File.ReadAt(position, _window)), 0);
         return _window.AsSpan((int)offset, Math.Min(count, _loaded.Length - (int)offset));
     }
 

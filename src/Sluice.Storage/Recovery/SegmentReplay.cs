@@ -60,8 +60,7 @@ internal sealed class SegmentReplay(
             _isOnVolume = files.Count == 0 || directory.Holds(files);
             Uuid? topicId = files.Count == 0 ? null : ReadTopicId();
             _lacksTopicId = topicId is null;
-            if (topicId is { } id && !address.TopicId.IsZero && id != address.TopicId && !TopicIdRepair.IsMisspelt(id, address.TopicId))
-                return Place.Changed;
+            if (topicId is { } id && IsOtherTopic(id)) return Place.Changed;
             if (files.Any(file => SegmentFiles.TryParse(file.Name, SegmentFiles.Log, out long offset) && offset > address.BaseOffset))
                 return Place.Changed;
             if (files.Any(file => file.Name == _name && !file.IsBrokenLink)) return IsContradicted() ? Place.Changed : Place.Reached;
@@ -100,14 +99,15 @@ internal sealed class SegmentReplay(
     /// <param name="committedEnd">The checkpointed high watermark. Records below it were flushed.</param>
     public void Run(Place place, long committedEnd)
     {
-        foreach ((int i, StoredEntry entry) in entries.Index())
+        bool mustReachFirstEntry = place == Place.Reached && !hasLostEntries && !_isFolderNew;
+        if (mustReachFirstEntry && IsBehindEnd(entries[0])) place = Place.Lost;
+        foreach (StoredEntry entry in entries)
         {
             bool wasFlushed = entry.WasFlushed || entry.Header.EndOffset <= committedEnd
                 || entries[^1].Header.Position > entry.Header.Position;
             Copy copy = entry.Read(BufferOf(entry)) ? Copy.Intact
                 : wasFlushed ? Copy.Corrupt
                 : Copy.Torn;
-            if (i == 0 && place == Place.Reached && !hasLostEntries && !_isFolderNew && IsBehindEnd(entry)) place = Place.Lost;
 
             RecoveryAction action = Decide(JournalRules, (copy, place));
             if (action == RecoveryAction.Postpone) Postponed.Add(entry);
@@ -145,6 +145,10 @@ internal sealed class SegmentReplay(
             return null;
         }
     }
+
+    /// <summary>The first format has no topic ids, and an id with a few wrong bits is corrupt.</summary>
+    private bool IsOtherTopic(Uuid found) =>
+        !address.TopicId.IsZero && found != address.TopicId && !TopicIdRepair.IsMisspelt(found, address.TopicId);
 
     private bool IsBehindEnd(in StoredEntry entry)
     {
