@@ -22,6 +22,12 @@ internal sealed record Options
     /// <summary>If there are any, only files with one of these texts in their paths are mutated.</summary>
     public string[] Only { get; private init; } = [];
 
+    /// <summary>If there are any, only tests with one of these texts in their full names run.</summary>
+    public string[] Tests { get; private init; } = [];
+
+    /// <summary>A file with the output of an earlier run. If there is one, only the mutants that were left alive then are tried.</summary>
+    public string? EarlierOutput { get; private init; }
+
     public bool WithSlowTests { get; private init; }
 
     public bool IsBuilt { get; private init; }
@@ -41,12 +47,16 @@ internal sealed record Options
 
     public bool HasArea(string path) => Areas.Any(area => area.Contains(path));
 
+    public bool HasTest(string name) => Tests is [] || Tests.Any(text => name.Contains(text, StringComparison.Ordinal));
+
     /// <summary>Returns the options that repeat a run.</summary>
     public string[] ToArguments() =>
     [
         "--seed", $"{Seed}", "--count", $"{Count}",
         .. Since is null ? new[] { "--area", string.Join(',', Areas.Select(static area => area.Name).Distinct()) } : ["--since", Since],
         .. Only is [] ? [] : new[] { "--only", string.Join(',', Only) },
+        .. Tests is [] ? [] : new[] { "--tests", string.Join(',', Tests) },
+        .. EarlierOutput is null ? [] : new[] { "--again", EarlierOutput },
         .. WithSlowTests ? new[] { "--slow" } : [],
     ];
 
@@ -64,6 +74,8 @@ internal sealed record Options
             "--area" when Since is null && names.All(one => areas.Any(area => area.Name == one)) => this with { Areas = areas },
             "--since" when Areas == Mutation.Areas.Named => this with { Since = value, Areas = Mutation.Areas.Projects },
             "--only" => this with { Only = names },
+            "--tests" => this with { Tests = names },
+            "--again" when File.Exists(value) => this with { EarlierOutput = value },
             _ => null,
         };
     }

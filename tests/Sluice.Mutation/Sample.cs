@@ -20,6 +20,7 @@ internal static class Sample
             throw new CampaignException($"No file that has mutants has \"{unmatched}\" in its path. Correct --only.");
         Mutant[] chosen = [.. all.Where(mutant => options.Only is [] || options.Only.Any(text => Matches(mutant, text)))];
         if (chosen is []) throw new CampaignException("No line that can be mutated has changed since that commit.");
+        if (options.EarlierOutput is { } output) chosen = FindLeftAlive(chosen, output);
         new Random(options.Seed).Shuffle(chosen);
         return chosen;
     }
@@ -47,6 +48,20 @@ internal static class Sample
             string name = options.Areas.First(area => area.Contains(mutant.Path)).Project;
             return projects.TryGetValue(name, out SourceProject? known) ? known : projects[name] = new SourceProject(name);
         }
+    }
+
+    /// <summary>Line numbers are not compared, because an edit of the file may have moved a mutant since that run.</summary>
+    private static Mutant[] FindLeftAlive(Mutant[] mutants, string output)
+    {
+        HashSet<string> alive =
+        [
+            .. File.ReadLines(output).Select(static line => line.Split(' ', 2, StringSplitOptions.TrimEntries))
+                .Where(static words => words is ["SURVIVED" or "UNREACHED", _]).Select(static words => WithoutLineNumber(words[1])),
+        ];
+        Mutant[] found = [.. mutants.Where(mutant => alive.Contains(WithoutLineNumber($"{mutant}")))];
+        return found is not [] ? found : throw new CampaignException($"{output} names no living mutant of these files. Correct --again.");
+
+        static string WithoutLineNumber(string mutant) => mutant.Split(':', 3) is [string path, _, string change] ? path + change : mutant;
     }
 
     private static bool Matches(Mutant mutant, string text) => mutant.Path.Contains(text, StringComparison.Ordinal);

@@ -37,7 +37,7 @@ internal sealed record TestCase(Type Class, MethodInfo Method, object?[] Row)
     }
 
     public override string ToString() =>
-        string.Concat($"{Class.Name}.{Method.Name}({string.Join(", ", Row)})".Take(200).Select(static c => char.IsControl(c) ? ' ' : c));
+        string.Concat($"{Class}.{Method.Name}({string.Join(", ", Row)})".Take(240).Select(static c => char.IsControl(c) ? ' ' : c));
 
     private static object Create(Type type)
     {

@@ -11,6 +11,9 @@ namespace Sluice.Mutation;
 /// </summary>
 internal static class TestRunner
 {
+    /// <summary>A test loops if it passes switches 20 times as often as it did without a mutant, and 100,000 times more.</summary>
+    private const long LoopFactor = 20, LoopPasses = 100_000;
+
     public static void Serve(string mutatedFolder, int mutants, bool withSlow, string project, string[] groups)
     {
         TextWriter replies = Console.Out;
@@ -26,13 +29,18 @@ internal static class TestRunner
             throw new CampaignException($"{empty.Name} in {project} has no quick tests. Correct Areas.cs.");
         replies.WriteLine(tests.Length);
         foreach (TestCase test in tests) replies.WriteLine(test);
+        long[] unmutatedPasses = new long[tests.Length];
         while (requests.ReadLine() is { } line)
         {
             int[] request = [.. line.Split(' ').Select(static word => int.Parse(word, CultureInfo.InvariantCulture))];
             Array.Clear(MutantSwitch.Reached);
             foreach (int id in request[1..]) MutantSwitch.Active[id] = true;
+            bool isMutated = request.Length > 1;
+            MutantSwitch.StartCounting(isMutated ? LoopPasses + (LoopFactor * unmutatedPasses[request[0]]) : long.MaxValue);
             string? failure = tests[request[0]].Run();
+            if (!isMutated) unmutatedPasses[request[0]] = MutantSwitch.Passes;
             Array.Clear(MutantSwitch.Active);
+            MutantSwitch.StartCounting(long.MaxValue);
             replies.WriteLine($"{failure};{string.Join(' ', Enumerable.Range(0, mutants).Where(static id => MutantSwitch.Reached[id]))}");
         }
     }

@@ -8,6 +8,8 @@ internal enum Fate { Unreached, Survived, Killed }
 /// <summary>Runs each test without a mutant, which shows the mutants that it reaches, and then with those that are still alive.</summary>
 internal sealed class Trial(Mutant[] sample, Options options, string mutatedFolder)
 {
+    private static readonly TimeSpan CostlyTest = TimeSpan.FromMilliseconds(200);
+
     private readonly ConcurrentDictionary<int, Fate> _fates = [];
     private readonly Stopwatch _running = Stopwatch.StartNew();
 
@@ -15,8 +17,6 @@ internal sealed class Trial(Mutant[] sample, Options options, string mutatedFold
 
     /// <summary>True if a test has failed without a mutant.</summary>
     public bool HasFailingTests { get; private set; }
-
-    private bool IsTimeUp => _running.Elapsed.TotalSeconds > options.Seconds;
 
     /// <summary>Each test project has its own processes, because the projects use different versions of some packages.</summary>
     public void Run(string testProject)
@@ -30,21 +30,26 @@ internal sealed class Trial(Mutant[] sample, Options options, string mutatedFold
 
         long begun = Stopwatch.GetTimestamp();
         int taken = 0;
+        ConcurrentQueue<(int Test, TestResult Unmutated)> costly = [];
         Task[] jobs = [.. Enumerable.Range(0, options.Jobs).Select(_ => Task.Factory.StartNew(Work, TaskCreationOptions.LongRunning))];
         Task.WhenAll(jobs).GetAwaiter().GetResult();
         Console.WriteLine($"{testProject} leaves {ids.Count(IsAlive)} alive after {Stopwatch.GetElapsedTime(begun).TotalSeconds:F0} s");
 
+        // A test runs once more for each new mutant that it reaches. So costly tests wait until the cheap ones have killed what they can.
         void Work()
         {
             using var runner = new RunnerProcess(arguments, longestTest: TimeSpan.FromMinutes(options.WithSlowTests ? 10 : 1));
-            while (ids.Any(IsAlive) && Interlocked.Increment(ref taken) - 1 is var test && test < runner.Tests.Count)
+            while (ids.Any(IsAlive) && Interlocked.Increment(ref taken) - 1 is var test && test < runner.Tests.Count && HasTime())
             {
-                if (IsTimeUp)
-                {
-                    Console.WriteLine($"The time is up at test {test} of {runner.Tests.Count}, so the score may be too low.");
-                    return;
-                }
-                Judge(runner, test, ids);
+                if (!options.HasTest(runner.Tests[test]) || RunUnmutated(runner, test) is not { } unmutated) continue;
+                if (unmutated.ProcessorTime > CostlyTest) costly.Enqueue((test, unmutated));
+                else Judge(runner, test, unmutated, ids);
+            }
+
+            while (costly.TryDequeue(out (int Test, TestResult Unmutated) next) && HasTime())
+            {
+                if (!next.Unmutated.Reached.Intersect(ids).Any(IsAlive)) continue;
+                if (RunUnmutated(runner, next.Test) is { } unmutated) Judge(runner, next.Test, unmutated, ids);
             }
         }
     }
@@ -63,32 +68,50 @@ internal sealed class Trial(Mutant[] sample, Options options, string mutatedFold
 
     private bool IsAlive(int id) => _fates.GetValueOrDefault(id) != Fate.Killed;
 
-    private void Judge(RunnerProcess runner, int test, int[] ids)
+    private bool HasTime()
     {
-        TestResult unmutated = runner.Run(test);
-        if (unmutated.Failure is not null)
-        {
-            runner.Stop();
-            unmutated = runner.Run(test);
-        }
-        if (unmutated.Failure is not null)
-        {
-            HasFailingTests = true;
-            Console.WriteLine($"FAILS without a mutant, and is left out: {runner.Tests[test]}: {unmutated.Failure}");
-            return;
-        }
+        if (_running.Elapsed.TotalSeconds <= options.Seconds) return true;
+        Console.WriteLine("The time is up before all tests have run, so the score may be too low.");
+        return false;
+    }
 
-        int[] suspects = [.. unmutated.Reached.Intersect(ids).Where(IsAlive)];
-        foreach (int id in suspects) _fates.TryAdd(id, Fate.Survived);
+    /// <summary>Returns null if the test fails, also in a new process.</summary>
+    private TestResult? RunUnmutated(RunnerProcess runner, int test)
+    {
+        TestResult result = runner.Run(test);
+        if (result.Failure is null) return result;
+        runner.Stop();
+        result = runner.Run(test);
+        if (result.Failure is null) return result;
+        HasFailingTests = true;
+        Console.WriteLine($"FAILS without a mutant, and is left out: {runner.Tests[test]}: {result.Failure}");
+        return null;
+    }
 
-        // Mutants that are hard to kill meet many tests, so they share a run. One that was not reached in it gets its own.
-        if (suspects.Length > 1 && RunMutated(runner, test, suspects, unmutated) is { Failure: null } together)
-            suspects = [.. suspects.Except(together.Reached)];
-        foreach (int id in suspects.Where(IsAlive))
+    private void Judge(RunnerProcess runner, int test, TestResult unmutated, int[] ids)
+    {
+        // Most mutants die in the first test that reaches them, so a new mutant gets a run of its own. The others meet many tests, and
+        // share a run.
+        ILookup<bool, int> byIsNew = unmutated.Reached.Intersect(ids).Where(IsAlive).ToLookup(id => _fates.TryAdd(id, Fate.Survived));
+        foreach (int id in byIsNew[true]) TryToKill([id]);
+        TryToKill([.. byIsNew[false].Where(IsAlive)]);
+
+        void TryToKill(int[] suspects)
         {
-            if (RunMutated(runner, test, [id], unmutated).Failure is not { } failure) continue;
-            bool isFirst = _fates.TryUpdate(id, Fate.Killed, Fate.Survived);
-            if (isFirst && options.ShowsKills) Console.WriteLine($"killed    {sample[id]}\n          by {runner.Tests[test]}: {failure}");
+            if (suspects is []) return;
+            TestResult result = RunMutated(runner, test, suspects, unmutated);
+            if (suspects is [int id])
+            {
+                bool isFirstKill = result.Failure is not null && _fates.TryUpdate(id, Fate.Killed, Fate.Survived);
+                if (isFirstKill && options.ShowsKills)
+                    Console.WriteLine($"killed    {sample[id]}\n          by {runner.Tests[test]}: {result.Failure}");
+                return;
+            }
+
+            // A run that passes clears only the mutants that it has reached, because one mutant can keep the test away from another.
+            int[] open = result.Failure is null ? [.. suspects.Except(result.Reached)] : suspects;
+            TryToKill(open[..(open.Length / 2)]);
+            TryToKill(open[(open.Length / 2)..]);
         }
     }
 }
