@@ -12,6 +12,9 @@ internal enum JsonView
     /// <summary>The same, with the names of the <c>.proto</c> file in place of those in camelCase.</summary>
     WithDeclaredNames,
 
+    /// <summary>The same for a reader that must store each value, however large its JSON is.</summary>
+    Whole,
+
     /// <summary>Avro's own JSON encoding, in which each branch is named and logical types are their underlying ones.</summary>
     AvroEncoding,
 }

@@ -11,6 +11,7 @@ using Sluice.Operations.Schemas;
 using Sluice.Pipes;
 using Sluice.Pipes.Lake;
 using Sluice.Pipes.Sinks;
+using Sluice.Schemas;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Remote;
 
@@ -43,14 +44,15 @@ internal sealed class LakeRig : IDisposable, IReporter
     public static Refusal? Add(ISink sink, long offset, object? value, LocalSchema? schema = null)
     {
         byte[] bytes = value as byte[] ?? Encoding.UTF8.GetBytes(Json(value as string ?? ""));
-        if (value is string && schema is { Parsed.Language: not Schemas.SchemaLanguage.Json })
+        if (value is string && schema is { Parsed.Language: not SchemaLanguage.Json })
         {
             var payload = new System.Buffers.ArrayBufferWriter<byte>();
             schema.Parsed.Encode(JsonElement.Parse(bytes), schema.MessagePath, payload);
             bytes = payload.WrittenSpan.ToArray();
         }
         FieldFormat values = schema is null ? FieldFormat.Auto : FieldFormat.Of(schema);
-        var decoder = new RecordDecoder("in", default, static () => throw new InvalidOperationException(), FieldFormat.Stored, values);
+        var decoder = new RecordDecoder(
+            "in", default, static () => throw new InvalidOperationException(), FieldFormat.Stored, values, JsonView.Whole);
         return sink.Add(decoder.Decode(new StoredRecord
         {
             Topic = "in", Offset = offset, KeyIsNull = true, Value = bytes, ValueIsNull = value is null, Headers = new(new Headers()),

@@ -1,7 +1,9 @@
 using Sluice.Operations.Records;
 using Sluice.Operations.Records.Files;
+using Sluice.Operations.Schemas;
 using Sluice.Pipes.Lake;
 using Sluice.Pipes.Lake.Types;
+using Sluice.Schemas;
 
 namespace Sluice.Cli.Commands.Transfers;
 
@@ -12,6 +14,7 @@ namespace Sluice.Cli.Commands.Transfers;
 internal sealed class ParquetExport(Stream output) : RecordFileWriter
 {
     private readonly RowType _rows = new(LakeType.Struct());
+    private readonly JsonBuffer _json = new();
     private RecordFile? _file;
 
     /// <summary>The number of rows that have an <c>_error</c>.</summary>
@@ -24,13 +27,29 @@ internal sealed class ParquetExport(Stream output) : RecordFileWriter
     public override void Write(in DecodedRecord record)
     {
         RecordFile file = File;
-        LakeType? type = Admit(record);
+        var whole = new DecodedRecord(record.Stored, record.Key, SpellOut(record.Value));
+        LakeType? type = Admit(whole);
         if (!ReferenceEquals(file.Columns, _rows.Columns))
             throw new CommandFailedException("The topic or its schemas have changed during the export. Run the command again.");
-        file.Add(record, type);
+        file.Add(whole, type);
     }
 
     public override void Finish() => File.Finish();
+
+    /// <summary>The filters of an export work on Protobuf's own JSON, which leaves out zeros and empty texts, and renames fields.</summary>
+    private ShownField SpellOut(ShownField value)
+    {
+        if (value is not { Kind: ShownAs.SchemaJson, BySchema: { Schema.Language: SchemaLanguage.Protobuf } shown }) return value;
+        try
+        {
+            ReadOnlySpan<byte> payload = value.Stored[shown.PayloadStart..];
+            return value with { Text = _json.Decode(shown.Schema, payload, shown.MessagePath.Span, JsonView.Whole).Span };
+        }
+        catch (SchemaException tooLarge)
+        {
+            return value with { Problem = tooLarge.Message };
+        }
+    }
 
     private LakeType? Admit(in DecodedRecord record)
     {

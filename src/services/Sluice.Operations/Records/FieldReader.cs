@@ -1,15 +1,17 @@
 using System.Buffers;
 using Sluice.Operations.Schemas;
+using Sluice.Schemas;
 
 namespace Sluice.Operations.Records;
 
 /// <summary>Shows the keys or the values of a topic in one format. What it returns is valid until it is used again.</summary>
 /// <param name="format">The format.</param>
+/// <param name="view">How much the JSON of a field with a schema spells out.</param>
 /// <param name="openRegistry">Is called when the first field names a schema, so that other topics need no registry.</param>
-internal sealed class FieldReader(FieldFormat format, Func<FieldDecoder> openRegistry)
+internal sealed class FieldReader(FieldFormat format, JsonView view, Func<FieldDecoder> openRegistry)
 {
     private readonly ArrayBufferWriter<byte> _text = new();
-    private readonly LocalDecoder? _local = format.Schema is null ? null : new LocalDecoder(format.Schema);
+    private readonly LocalDecoder? _local = format.Schema is null ? null : new LocalDecoder(format.Schema, view);
     private FieldDecoder? _registry;
 
     public bool IsAuto => format == FieldFormat.Auto;

@@ -1,5 +1,6 @@
 using System.Text;
 using Sluice.Operations.Schemas;
+using Sluice.Schemas;
 
 namespace Sluice.Operations.Records;
 
@@ -24,15 +25,14 @@ internal sealed class RecordDecoder
     /// <param name="schemas">Is called when the first record names a schema.</param>
     /// <param name="keys">How to show keys.</param>
     /// <param name="values">How to show values.</param>
-    public RecordDecoder(string topic, Uuid topicId, Func<SchemaCache> schemas, FieldFormat keys, FieldFormat values)
+    /// <param name="view">How much the JSON of a key or value with a schema spells out.</param>
+    public RecordDecoder(
+        string topic, Uuid topicId, Func<SchemaCache> schemas, FieldFormat keys, FieldFormat values, JsonView view = JsonView.Shown)
     {
         _internal = InternalTopicDecoder.For(topic);
-        _keys = new FieldReader(keys, () => schemas().CreateDecoder(topic, MessageComponentType.Key, topicId));
-        _values = new FieldReader(values, () => schemas().CreateDecoder(topic, MessageComponentType.Value, topicId, TakesLargeValues));
+        _keys = new FieldReader(keys, view, () => schemas().CreateDecoder(topic, MessageComponentType.Key, topicId, view));
+        _values = new FieldReader(values, view, () => schemas().CreateDecoder(topic, MessageComponentType.Value, topicId, view));
     }
-
-    /// <summary>True if a value with a schema of the registry is decoded even if it is too large to be shown.</summary>
-    public bool TakesLargeValues { get; init; }
 
     /// <summary>True if what was decoded is worthless, and must be decoded again after <see cref="LoadAsync"/>.</summary>
     public bool MustLoad => _keys.MustLoad || _values.MustLoad;

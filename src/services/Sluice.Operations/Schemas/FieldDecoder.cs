@@ -16,7 +16,7 @@ internal sealed class FieldDecoder
     private readonly HashSet<WriterSchemaId> _wanted = [];
     private readonly PayloadDecoder _payloads;
 
-    internal FieldDecoder(SubjectSchemas schemas, bool takesLargeFields) => (_schemas, _payloads) = (schemas, new(takesLargeFields));
+    internal FieldDecoder(SubjectSchemas schemas, JsonView view) => (_schemas, _payloads) = (schemas, new(view));
 
     public bool MustLoad => _wanted.Count > 0;
 

@@ -22,15 +22,13 @@ internal sealed class JsonBuffer : IBufferWriter<byte>
 
     public static JsonWriterOptions Options => new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = MaxDepth };
 
-    /// <summary>True for a reader that must take each record. The limit then grows with the payload, up to a gibibyte.</summary>
-    public bool TakesLargeFields { get; init; }
-
     private Utf8JsonWriter Writer => field ??= CreateWriter();
 
+    /// <summary>For <see cref="JsonView.Whole"/>, the limit grows with the payload, up to a gibibyte.</summary>
     public ReadOnlyMemory<byte> Decode(
         ParsedSchema schema, ReadOnlySpan<byte> payload, ReadOnlySpan<int> messagePath, JsonView view = JsonView.Shown)
     {
-        _limit = TakesLargeFields ? Math.Min(MaxBytes + ((long)EscapeSize * payload.Length), 1 << 30) : MaxBytes;
+        _limit = view == JsonView.Whole ? Math.Min(MaxBytes + ((long)EscapeSize * payload.Length), 1 << 30) : MaxBytes;
         _bytes.ResetWrittenCount();
         Writer.Reset();
         schema.DecodeView(payload, messagePath, Writer, view);

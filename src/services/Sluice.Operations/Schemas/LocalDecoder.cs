@@ -6,15 +6,15 @@ namespace Sluice.Operations.Schemas;
 /// Turns keys or values into JSON by a <see cref="LocalSchema"/>, for one reader. They may be bare payloads, or have the frame of some
 /// registry before them, whose id is then passed over.
 /// </summary>
-internal sealed class LocalDecoder(LocalSchema schema)
+internal sealed class LocalDecoder(LocalSchema schema, JsonView view)
 {
     /// <summary>The frame of Avro's single-object encoding: two marker bytes, and the fingerprint of the schema.</summary>
     private const int SingleObjectFrameSize = 10;
 
     private const int MaxListed = 20;
 
-    private readonly PayloadDecoder _bare = new();
-    private readonly PayloadDecoder _framed = new();
+    private readonly PayloadDecoder _bare = new(view);
+    private readonly PayloadDecoder _framed = new(view);
 
     /// <summary>The messages that a bare payload may be, unless the user has chosen one. The wrong one would often fit too.</summary>
     private readonly string[] _candidates = schema is { Parsed.Language: SchemaLanguage.Protobuf, MessagePath: null }

@@ -7,14 +7,14 @@ namespace Sluice.Operations.Schemas;
 /// Decodes a field whose schema is known. For Protobuf, a frame goes on after the id with the path to the message, which is a count and so
 /// many indexes, as signed varints. Each method throws a <see cref="SchemaException"/> if the bytes don't fit.
 /// </summary>
-internal sealed class PayloadDecoder(bool takesLargeFields = false)
+internal sealed class PayloadDecoder(JsonView view)
 {
     private const int MaxPathLength = 100;
 
     /// <summary>Some serializers for JavaScript write no path. The first tag of a payload then reads as so many levels or more.</summary>
     private const int LevelsOfTag = 4;
 
-    private readonly JsonBuffer _json = new() { TakesLargeFields = takesLargeFields };
+    private readonly JsonBuffer _json = new();
     private readonly int[] _path = new int[MaxPathLength];
 
     /// <summary>Decodes data that begin with a zero and an id.</summary>
@@ -53,9 +53,9 @@ internal sealed class PayloadDecoder(bool takesLargeFields = false)
 
     public DecodedField Decode(DecodedField field, ReadOnlySpan<byte> data, int payloadStart, ReadOnlyMemory<int> messagePath)
     {
-        if (data.Length > JsonBuffer.MaxBytes && !_json.TakesLargeFields)
+        if (data.Length > JsonBuffer.MaxBytes && view != JsonView.Whole)
             throw new SchemaException($"It has more than {JsonBuffer.MaxBytes >> 20} MiB.");
-        ReadOnlyMemory<byte> json = _json.Decode(field.Schema!, data[payloadStart..], messagePath.Span);
+        ReadOnlyMemory<byte> json = _json.Decode(field.Schema!, data[payloadStart..], messagePath.Span, view);
         return field with { Json = json, MessagePath = messagePath, PayloadStart = payloadStart };
     }
 

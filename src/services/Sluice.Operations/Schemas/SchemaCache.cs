@@ -1,3 +1,5 @@
+using Sluice.Schemas;
+
 namespace Sluice.Operations.Schemas;
 
 /// <summary>
@@ -31,8 +33,8 @@ internal sealed class SchemaCache(RegistryAccess registry, TimeProvider time)
     /// <param name="topic">The topic that is read.</param>
     /// <param name="part">Its keys or its values.</param>
     /// <param name="topicId">Tells it from an earlier topic with its name, whose registry may have been emptied too.</param>
-    /// <param name="takesLargeFields">See <see cref="JsonBuffer.TakesLargeFields"/>.</param>
-    public FieldDecoder CreateDecoder(string topic, MessageComponentType part, Uuid topicId = default, bool takesLargeFields = false)
+    /// <param name="view">How much the JSON spells out.</param>
+    public FieldDecoder CreateDecoder(string topic, MessageComponentType part, Uuid topicId = default, JsonView view = JsonView.Shown)
     {
         string subject = SchemaChoice.SubjectOf(topic, part);
         lock (_subjects)
@@ -40,7 +42,7 @@ internal sealed class SchemaCache(RegistryAccess registry, TimeProvider time)
             if (_subjects.Count >= MaxSubjects || _subjects.Values.Sum(static known => known.Characters) > MaxCharacters) _subjects.Clear();
             if (!_subjects.TryGetValue((subject, topicId), out SubjectSchemas? schemas))
                 _subjects[(subject, topicId)] = schemas = new SubjectSchemas(this, subject);
-            return new FieldDecoder(schemas, takesLargeFields);
+            return new FieldDecoder(schemas, view);
         }
     }
 

@@ -4,8 +4,6 @@ using Sluice.Operations.Records;
 using Sluice.Pipes.Lake.Columns;
 using Sluice.Pipes.Lake.Delta;
 using Sluice.Pipes.Lake.Types;
-using Sluice.Pipes.Sinks;
-using Sluice.Schemas;
 
 namespace Sluice.Pipes.Lake;
 
@@ -15,7 +13,6 @@ namespace Sluice.Pipes.Lake;
 internal sealed class RecordFile
 {
     private readonly ParquetFile _file;
-    private readonly FullJson _json = new();
     private readonly Dictionary<LakeType, (JsonShredder Shredder, Column[] Unfilled)> _shredders = new(ReferenceEqualityComparer.Instance);
     private readonly GroupColumn _values;
     private readonly NumberColumn<int> _partition;
@@ -47,7 +44,7 @@ internal sealed class RecordFile
     /// <summary>The number of rows that have an <c>_error</c>.</summary>
     public long ErrorCount { get; private set; }
 
-    /// <param name="record">The record.</param>
+    /// <param name="record">The record, whose value is decoded in <see cref="Schemas.JsonView.Whole"/>.</param>
     /// <param name="type">What <see cref="RowType.Admit"/> has returned for its value.</param>
     public void Add(in DecodedRecord record, LakeType? type)
     {
@@ -87,11 +84,11 @@ internal sealed class RecordFile
         {
             if (!_shredders.TryGetValue(type, out var target)) _shredders[type] = target = Bind(type);
             foreach (Column column in target.Unfilled) column.AddNull(repetition: 0);
-            if (value.Kind == ShownAs.SchemaJson) return target.Shredder.Add(_json.Read(value));
+            if (value.Kind == ShownAs.SchemaJson) return target.Shredder.Add(value.Text);
             ((LeafColumn)target.Shredder.Column).AddText(value.Text, repetition: 0);
             return true;
         }
-        catch (Exception misfit) when (misfit is FormatException or SchemaException)
+        catch (FormatException misfit)
         {
             _file.ClearRow();
             _values.AddNull(repetition: 0);

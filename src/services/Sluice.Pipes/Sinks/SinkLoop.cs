@@ -1,4 +1,5 @@
 using Sluice.Operations.Records;
+using Sluice.Schemas;
 using Record = Sluice.ConsumeResult<byte[]?, byte[]?>;
 
 namespace Sluice.Pipes.Sinks;
@@ -60,10 +61,7 @@ internal sealed class SinkLoop : IAsyncDisposable
         });
         _group = new GroupCopy(pipe, options.Kind, _consumer, _abort.Token);
         _partitions = new OwnedPartitions(pipe, topic, _consumer, _group);
-        var decoder = new RecordDecoder(topic.Name, topic.Id, options.OpenSchemas, options.Keys, options.Values)
-        {
-            TakesLargeValues = true,
-        };
+        var decoder = new RecordDecoder(topic.Name, topic.Id, options.OpenSchemas, options.Keys, options.Values, JsonView.Whole);
         _batch = new SinkBatch(pipe, sink, decoder, _partitions, deadLetters);
     }
 

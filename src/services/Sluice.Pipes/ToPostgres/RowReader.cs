@@ -13,7 +13,6 @@ internal sealed class RowReader
 
     private readonly TargetTable _table;
     private readonly CellWriter _writer = new();
-    private readonly FullJson _json = new();
     private readonly RowCells _row;
     private readonly RowCells _oldRow;
     private readonly Dictionary<string, RowShape> _shapes = [];
@@ -96,7 +95,7 @@ internal sealed class RowReader
     private ReadOnlySpan<byte> ReadJson(scoped in ShownField field)
     {
         _writer.IsAvro = IsAvro(field);
-        return _json.Read(field);
+        return field.Text;
     }
 
     private void AddPlain(ReadOnlySpan<byte> json, in ShownField key)

@@ -14,6 +14,10 @@ internal sealed class ProtoMessage(ProtoScope parent, string name) : ProtoScope(
     /// <summary>All fields, also those in oneofs.</summary>
     public List<ProtoField> Fields { get; } = [];
 
+    /// <summary>The fields whose absence means their default, by number. The file must be linked.</summary>
+    public ProtoField[] Defaulted =>
+        field ??= [.. Fields.Where(static one => one.OmitsDefault || one.IsRepeated).OrderBy(static one => one.Number)];
+
     public List<ProtoField> Required { get; } = [];
 
     public List<ProtoOneof> Oneofs { get; } = [];

@@ -99,19 +99,19 @@ internal sealed class ProtoOptions(ProtoSymbols symbols, ProtoLimits limits)
         return true;
     }
 
-    private IEnumerable<(ProtoField Field, List<OptionValue> Values)> Decode(ProtoMessage message, List<WireValue> parts, int depth)
+    private IEnumerable<(ProtoField Field, List<OptionValue> Values)> Decode(ProtoMessage message, WireValue[] parts, int depth)
     {
-        foreach ((ProtoField field, List<WireValue> values) in new MessageValues(message, parts, symbols, depth).Fields)
+        foreach ((ProtoField field, ArraySegment<WireValue> values) in new MessageValues(message, parts, symbols, depth).Fields)
         {
             List<OptionValue> items = field.IsRepeated
                 ? [.. MessageValues.Unpack(field, values).Select(item => DecodeValue(field, [item], depth))]
-                : [DecodeValue(field, values, depth)];
+                : [DecodeValue(field, [.. values], depth)];
             if (field.IsMap) items = [.. items.OrderBy(entry => entry.Fields!.FirstOrDefault()?.Value.Text, StringComparer.Ordinal)];
             yield return (field, items);
         }
     }
 
-    private OptionValue DecodeValue(ProtoField field, List<WireValue> parts, int depth)
+    private OptionValue DecodeValue(ProtoField field, WireValue[] parts, int depth)
     {
         limits.Step(field.FullName.Length);
         if (field.Type is ProtoType.String or ProtoType.Bytes) return new OptionValue { Bytes = parts[^1].Bytes.ToArray() };

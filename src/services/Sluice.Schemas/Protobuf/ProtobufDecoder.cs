@@ -10,7 +10,7 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
 {
     private readonly OutputLimit _limit = new(json, payloadBytes);
 
-    public void WriteMessage(ProtoMessage message, List<WireValue> parts, int depth)
+    public void WriteMessage(ProtoMessage message, ReadOnlySpan<WireValue> parts, int depth)
     {
         var values = new MessageValues(message, parts, symbols, depth);
         JsonForm form = WellKnownTypes.FormOf(message);
@@ -72,15 +72,16 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
 
     private void WriteFields(ProtoMessage message, MessageValues values, int depth)
     {
-        foreach ((ProtoField field, List<WireValue> parts) in view == JsonView.Shown ? values.Fields : values.WithDefaults(message))
+        bool hasDeclaredNames = view is JsonView.WithDeclaredNames or JsonView.Whole;
+        foreach ((ProtoField field, var parts) in view == JsonView.Shown ? values.Fields : values.WithDefaults(message))
         {
-            json.WritePropertyName(view == JsonView.WithDeclaredNames && field.Extendee is null ? field.Name : field.JsonName);
+            json.WritePropertyName(hasDeclaredNames && field.Extendee is null ? field.Name : field.JsonName);
             WriteField(field, parts, depth);
         }
         UnknownFields.Decode(values, json, _limit);
     }
 
-    private void WriteField(ProtoField field, List<WireValue> parts, int depth)
+    private void WriteField(ProtoField field, ArraySegment<WireValue> parts, int depth)
     {
         if (field.IsMap) WriteMap(field, parts, depth + 1);
         else if (field.IsRepeated)
@@ -92,10 +93,10 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
         else WriteValue(field, parts, depth);
     }
 
-    private void WriteMap(ProtoField field, List<WireValue> parts, int depth)
+    private void WriteMap(ProtoField field, ArraySegment<WireValue> parts, int depth)
     {
         ProtoMessage type = field.Message!;
-        var entries = new OrderedDictionary<string, List<WireValue>>();
+        var entries = new OrderedDictionary<string, ArraySegment<WireValue>>();
         foreach (WireValue part in parts)
         {
             var entry = new MessageValues(type, [part], symbols, depth);
@@ -103,7 +104,7 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
             entries[TextOf(type.Fields[0], entry.Last(1))] = entry[2];
         }
         json.WriteStartObject();
-        foreach ((string key, List<WireValue> value) in entries)
+        foreach ((string key, ArraySegment<WireValue> value) in entries)
         {
             json.WritePropertyName(key);
             WriteValue(type.Fields[1], value, depth);
@@ -111,11 +112,11 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
         json.WriteEndObject();
     }
 
-    private void WriteValue(ProtoField field, List<WireValue> parts, int depth)
+    private void WriteValue(ProtoField field, ReadOnlySpan<WireValue> parts, int depth)
     {
         _limit.Check();
         if (field.Message is { } message) WriteMessage(message, parts, depth + 1);
-        else WriteScalar(field, parts.LastOrDefault());
+        else WriteScalar(field, parts is [.., var last] ? last : default);
     }
 
     private void WriteScalar(ProtoField field, WireValue value)
@@ -123,6 +124,7 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
         switch (field.Type)
         {
             case ProtoType.Bytes: json.WriteBase64StringValue(value.Bytes.Span); break;
+            case ProtoType.String when Utf8.IsValid(value.Bytes.Span): json.WriteStringValue(value.Bytes.Span); break;
             case ProtoType.Bool: json.WriteBooleanValue(value.Bits != 0); break;
             case ProtoType.Int32 or ProtoType.SFixed32: json.WriteNumberValue((int)value.Bits); break;
             case ProtoType.UInt32 or ProtoType.Fixed32: json.WriteNumberValue((uint)value.Bits); break;

@@ -104,7 +104,7 @@ internal sealed class ProtobufSchema : ParsedSchema
     {
         try
         {
-            List<WireValue> parts = [new(payload.ToArray())];
+            WireValue[] parts = [new(payload.ToArray())];
             new ProtobufDecoder(_symbols, json, payload.Length, view).WriteMessage(MessageAt(messagePath, parts), parts, depth: 0);
         }
         catch (InvalidOperationException) when (json.CurrentDepth >= json.Options.MaxDepth)
@@ -158,7 +158,7 @@ internal sealed class ProtobufSchema : ParsedSchema
     private ProtoOptions NewOptions() => new(_symbols, new ProtoLimits());
 
     /// <summary>Some serializers don't count the entries of maps. If that gives another message, the payload decides.</summary>
-    private ProtoMessage MessageAt(ReadOnlySpan<int> path, List<WireValue> payload)
+    private ProtoMessage MessageAt(ReadOnlySpan<int> path, WireValue[] payload)
     {
         if (path.IsEmpty) path = (int[])[0];
         ProtoMessage? usual = Follow(path, countsMaps: true);
@@ -174,7 +174,8 @@ internal sealed class ProtobufSchema : ParsedSchema
     {
         // A file that only passes another one on stands for that.
         ProtoScope? scope = _file is { Messages: [], Imported: [(var passedOn, true)] } ? passedOn : _file;
-        foreach (int index in path) scope = scope?.Messages.Where(message => countsMaps || !message.IsMapEntry).ElementAtOrDefault(index);
+        foreach (int index in path)
+            scope = (countsMaps ? scope?.Messages : scope?.Messages.Where(static one => !one.IsMapEntry))?.ElementAtOrDefault(index);
         return scope is ProtoMessage { IsMapEntry: false } found ? found : null;
     }
 }

@@ -1,5 +1,6 @@
 using Sluice.Operations.Records.Files;
 using Sluice.Operations.Schemas;
+using Sluice.Schemas;
 using Record = Sluice.ProducerRecord<System.ReadOnlyMemory<byte>?, System.ReadOnlyMemory<byte>?>;
 
 namespace Sluice.Operations.Records.Writing;
@@ -38,7 +39,7 @@ internal sealed class RecordEncoder(string topic, EncoderCatalog schemas, FieldE
     /// <summary>The frame that the field had is unknown to a local schema, and may choose another message than the first.</summary>
     private static ReadOnlyMemory<byte> EncodeEdited(LocalSchema schema, byte[] stored, ReadOnlyMemory<byte> text, FieldNames names)
     {
-        DecodedField before = new LocalDecoder(schema).Decode(stored);
+        DecodedField before = new LocalDecoder(schema, JsonView.Shown).Decode(stored);
         return before.Problem is null
             ? FieldEncoder.For(before, names.Part).EncodeBehind(stored.AsSpan(0, before.PayloadStart), text)
             : new FieldEncoder(schema, names.Part).Encode(text);
