@@ -108,6 +108,24 @@ public sealed class ReplicationTests
     }
 
     [Theory]
+    [InlineData("json")]
+    [InlineData("avro")]
+    public async Task A_value_that_only_looks_like_the_placeholder_arrives(string format)
+    {
+        const string Text = "__debezium_unavailable_value", InBase64 = "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==";
+        string changes = $"""
+            INSERT INTO t (id, a) VALUES (1, '{Text}'), (2, '{InBase64}'); INSERT INTO t (id, b) VALUES (3, '{Text}');
+            INSERT INTO t (id, c) VALUES (4, ARRAY['{Text}']); INSERT INTO t (id, d) VALUES (5, '"\u005f{Text[1..]}"')
+            """;
+
+        string[] rows = await ReplicateAsync(
+            "CREATE TABLE t (id int PRIMARY KEY, a text, b bytea, c text[], d json);", "",
+            "SELECT concat(a, encode(b, 'escape'), c[1], d #>> '{}') FROM t ORDER BY id", format, changes);
+
+        Assert.Equal([Text, InBase64, Text, Text, Text], rows);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Deleting_a_sink_leaves_a_source_with_the_same_name_alone(bool sharesServer)
@@ -128,7 +146,8 @@ public sealed class ReplicationTests
     }
 
     /// <summary>Returns what a query finds in the copy. The sink may write dead letters, so that a refused row can't block it.</summary>
-    private static async Task<string[]> ReplicateAsync(string table, string insert, string query, string format = "json")
+    private static async Task<string[]> ReplicateAsync(
+        string table, string insert, string query, string format = "json", string? changes = null)
     {
         await using SourceRig rig = await SourceRig.StartAsync(table + insert);
         await using TestRegistry registry = rig.Cluster.StartSchemaRegistry();
@@ -137,7 +156,13 @@ public sealed class ReplicationTests
         string[] shared = ["--until-caught-up", "--registry", registry.Url, "--timeout", "10m"];
         string[] sink = ["pipe", "to-postgres", "p", "--database", target.Url, "--topic", rig.TopicOf("t"), "--table", "t"];
 
-        await RunningPipe.ExpectAsync(rig.Cluster, [.. rig.Command(["t"]), "--format", format, .. shared], 0);
+        string[] source = [.. rig.Command(["t"]), "--format", format, .. shared];
+        await RunningPipe.ExpectAsync(rig.Cluster, source, 0);
+        if (changes is not null)
+        {
+            await rig.ExecuteAsync(changes);
+            await RunningPipe.ExpectAsync(rig.Cluster, source, 0);
+        }
         ProgramResult result = await RunningPipe.ExpectAsync(rig.Cluster, [.. sink, "--dead-letters", .. shared], 0);
 
         Assert.False(result.Error.Contains("goes to the dead letters", StringComparison.Ordinal), result.Error);

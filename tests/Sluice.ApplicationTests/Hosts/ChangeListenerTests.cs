@@ -44,6 +44,20 @@ public sealed class ChangeListenerTests : QueueHost
     }
 
     [Theory]
+    [InlineData("[]")]
+    [InlineData("""["item_name"]""", "item_name")]
+    public void The_header_of_a_pipe_tells_a_placeholder_from_a_value_with_the_same_text(string header, params string[] missing)
+    {
+        Change<Order> change = Read(
+            """{"after":{"id":1,"item_name":"__debezium_unavailable_value"},"op":"u"}""",
+            new Headers().Add("sluice-unavailable-columns", header));
+
+        Assert.Equal(missing, change.UnavailableColumns);
+        Assert.Equal("__debezium_unavailable_value", change.After!.ItemName);
+    }
+
+    [Theory]
+    [InlineData("""{"op":"c","after":"__debezium_unavailable_value"}""")]
     [InlineData("""{"id":1,"item_name":"tea"}""")]
     [InlineData("""{"op":"m"}""")]
     [InlineData("[1]")]
@@ -65,8 +79,8 @@ public sealed class ChangeListenerTests : QueueHost
     [Fact]
     public void A_nullable_change_is_refused() => Assert.Throws<InvalidOperationException>(SerdeRegistry.Default.Get<Change<Order>?>);
 
-    private static Change<Order> Read(string value) => SerdeRegistry.Default.Get<Change<Order>>()
-        .Deserialize(Encoding.UTF8.GetBytes(value), isNull: false, new(MessageComponentType.Value, "orders"));
+    private static Change<Order> Read(string value, Headers? headers = null) => SerdeRegistry.Default.Get<Change<Order>>()
+        .Deserialize(Encoding.UTF8.GetBytes(value), isNull: false, new(MessageComponentType.Value, "orders", headers));
 
     public sealed record Order
     {

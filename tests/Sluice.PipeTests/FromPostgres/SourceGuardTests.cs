@@ -27,6 +27,7 @@ public sealed class SourceGuardTests
         string[] registry = ["--registry", $"http://{silent.LocalEndpoint}", "-X", "schema.registry.request.timeout.ms=100"];
         await using (var avro = new RunningPipe(rig.Cluster, [.. rig.Command([]), "--format", "avro", "--until-caught-up", .. registry]))
             Assert.Contains("registry", (await avro.WaitAsync()).Error);
+        await RunningPipe.ExpectAsync(rig.Cluster, [.. rig.Command([]), "--format", "avro"], 3, "No broker has an address");
         await RunningPipe.ExpectAsync(
             rig.Cluster, [.. rig.Command([]), "--dry-run"], 0, rig.TopicOf(), "max_slot_wal_keep_size is unlimited");
 

@@ -7,8 +7,8 @@ namespace Sluice.PipeTests.FromPostgres;
 public sealed class SourceRecordTests
 {
     private const string Documents = """
-        CREATE TABLE docs (id int PRIMARY KEY, n int, body text);
-        ALTER TABLE docs ALTER body SET STORAGE EXTERNAL;
+        CREATE TABLE docs (id int PRIMARY KEY, former int, n int, body text);
+        ALTER TABLE docs DROP former, ALTER body SET STORAGE EXTERNAL;
         INSERT INTO docs SELECT i, 0, repeat('x', 9000) FROM generate_series(1, 3) i;
         """;
 
@@ -97,16 +97,26 @@ public sealed class SourceRecordTests
         ], (await rig.ReadAsync("docs"))[5..10].Select(static record => record.Replace(new string('x', 9000), "X")));
     }
 
-    [Fact]
-    public async Task An_unchanged_large_value_is_still_read_after_its_column_has_got_a_similar_type()
+    [Theory]
+    [InlineData("ALTER body TYPE varchar", ""","body":"X"}""", null)]
+    [InlineData("RENAME body TO content", ""","body":"X"}""", null)]
+    [InlineData("DROP n; ALTER TABLE docs RENAME body TO content", ""","body":"X"}""", null)]
+    [InlineData("DROP body, ADD other text DEFAULT 'other'", "}", null)]
+    [InlineData("ALTER body TYPE int USING 1", ""","body":"__debezium_unavailable_value"}""", """["body"]""")]
+    public async Task An_unchanged_large_value_is_still_found_after_its_column_has_changed(string change, string rest, string? header)
     {
         await using SourceRig rig = await SourceRig.StartAsync(Documents);
         await rig.CatchUpAsync("docs");
-        await rig.ExecuteAsync("UPDATE docs SET id = 11 WHERE id = 1; ALTER TABLE docs ALTER body TYPE varchar");
+        await rig.ExecuteAsync("UPDATE docs SET id = 11 WHERE id = 1");
+        await rig.ExecuteAsync($"ALTER TABLE docs {change}");
 
         await rig.CatchUpAsync("docs");
 
-        Assert.Equal(9000, (await rig.ReadAsync("docs"))[^1].Count('x'));
+        var last = (await rig.Cluster.Topic(rig.TopicOf("docs")).ReadAsync<string>())[^1];
+        Assert.Equal(
+            ("""c {"id":11} null {"id":11,"n":0""" + rest, header),
+            (SourceRig.Summarize(last.Key, last.Value).Replace(new string('x', 9000), "X"),
+                last.Headers.GetString("sluice-unavailable-columns")));
     }
 
     [Fact]

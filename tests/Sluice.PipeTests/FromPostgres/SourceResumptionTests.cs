@@ -67,11 +67,14 @@ public sealed class SourceResumptionTests
         await using (RunningPipe pipe = rig.Start("orders", "later"))
         {
             await pipe.SaysAsync("Waiting for the transactions");
-            await rig.ExecuteAsync("INSERT INTO later VALUES (2)");
+            await using (var insert = new NpgsqlCommand("INSERT INTO later VALUES (2)", application)) await insert.ExecuteNonQueryAsync();
             await open.CommitAsync();
             await pipe.SaysAsync("Following");
+
+            // Before 14.18, 15.13, 16.9 and 17.5, the open transaction made the slot pass over the table from here on.
+            await rig.ExecuteAsync("INSERT INTO later VALUES (3); INSERT INTO orders VALUES (1)");
+            await pipe.UntilAsync(async () => await rig.ReadAsync() is [_]);
         }
-        await rig.ExecuteAsync("INSERT INTO later VALUES (3)");
         await rig.CatchUpAsync("orders", "later");
 
         Assert.Equal(
@@ -130,6 +133,38 @@ public sealed class SourceResumptionTests
         await pipe.UntilAsync(async () => (await rig.ReadAsync()).Length >= 2);
 
         Assert.Equal([9000, 9000], (await rig.ReadAsync()).Select(static record => record.Count('x')));
+    }
+
+    [Theory]
+    [InlineData("INSERT INTO orders VALUES (1)", 1, "lost in a failover or a restore", new[] { 1 })]
+    [InlineData("INSERT INTO other SELECT generate_series(1, 100)", 0, "", new[] { 2 })]
+    public async Task A_database_that_is_restored_with_its_slot_is_followed_only_if_it_has_lost_no_change(
+        string lost, int exitCode, string message, int[] ids)
+    {
+        await using PostgresServer server = await SharedPostgres.StartServerAsync();
+        await using var rig = new SourceRig(await TestDatabase.CreateAsync(server), await Testing.TestCluster.StartAsync());
+        using var backup = new TemporaryDirectory();
+        await rig.ExecuteAsync(SourceRig.Orders + "CREATE TABLE other (id int)");
+        await rig.CatchUpAsync();
+        await RestartAsync("cp -a \"$0\" \"$1\"");
+        await rig.ExecuteAsync(lost);
+        await rig.CatchUpAsync();
+
+        // The restored database writes more WAL than it has lost, so the position lies within its WAL again.
+        await RestartAsync("rm -r \"$0\" && mv \"$1\" \"$0\"");
+        await rig.ExecuteAsync("INSERT INTO orders VALUES (2)");
+        await rig.ExecuteAsync("INSERT INTO other SELECT generate_series(1, 10000)");
+
+        await rig.ExpectAsync([], exitCode, message);
+        await rig.ExpectAsync([], exitCode, message);
+        Assert.Equal(ids.Select(static id => $$"""c {"id":{{id}}}"""), (await rig.ReadAsync()).Select(static record => record[..10]));
+
+        async Task RestartAsync(string script)
+        {
+            await server.KillAsync();
+            SluiceProgram.Succeed("/bin/sh", ["-c", script, server.Folder, backup["data"]]);
+            await server.StartAsync();
+        }
     }
 
     /// <summary>Runs the pipe until one of its commits, which the cluster refuses. The records of that transaction are aborted.</summary>

@@ -54,14 +54,6 @@ public sealed class SourceRuleTests
         Assert.Equal(isSeen, new Snapshot(snapshot).Sees(transaction));
 
     [Theory]
-    [InlineData(0, 99, long.MaxValue)]
-    [InlineData(0, 100, 0L)]
-    [InlineData(200, 200, 7L)]
-    [InlineData(200, 300, null)]
-    public void Only_the_split_transaction_resumes_by_its_count(long splitLsn, long commitLsn, long? written) =>
-        Assert.Equal(written, new StreamPosition(100, splitLsn, splitLsn == 0 ? 0 : 7).CountWritten(commitLsn));
-
-    [Theory]
     [InlineData(100, false, 100, "1", null)]
     [InlineData(50, false, 900, "1", null)]
     [InlineData(101, false, 900, "1", "is ahead")]
@@ -130,7 +122,8 @@ public sealed class SourceRuleTests
     [Fact]
     public void The_stored_format_stays_as_the_reference_describes_it()
     {
-        var pipe = new PipePosition { Version = 1, System = "7", Database = "db", Timeline = 1, Format = "json", Stream = new(1, 2, 3) };
+        var stream = new StreamPosition(1, 2, 3) { Last = new(2, 9) };
+        var pipe = new PipePosition { Version = 1, System = "7", Database = "db", Timeline = 1, Format = "json", Stream = stream };
         var table = new TablePosition
         {
             Schema = "s", Table = "t", Membership = 5, Key = ["id"], TopicId = "x", CopiedUpTo = ["9"], Snapshot = "1:1:", SnapshotLsn = 4,
@@ -139,7 +132,7 @@ public sealed class SourceRuleTests
         Assert.Equal(
             """
             pipe {"version":1,"system":"7","database":"db","timeline":1,"format":"json",
-            "stream":{"lsn":1,"splitCommitLsn":2,"splitChanges":3}}
+            "stream":{"lsn":1,"splitCommitLsn":2,"splitChanges":3,"last":{"lsn":2,"time":9}}}
             table/p.s.t {"schema":"s","table":"t","membership":5,"key":["id"],"topicId":"x","isCopied":false,"needsTruncation":false,
             "copiedUpTo":["9"],"snapshot":"1:1:","snapshotLsn":4}
             """.ReplaceLineEndings(""),

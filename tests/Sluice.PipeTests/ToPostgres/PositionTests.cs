@@ -91,6 +91,27 @@ public sealed class PositionTests
     }
 
     [Fact]
+    public async Task A_second_process_with_another_database_is_refused_while_the_first_runs()
+    {
+        await using SinkRig rig = await StartAsync(Table, partitions: 2);
+        TestDatabase other = await SharedPostgres.CreateDatabaseAsync();
+        await other.ExecuteAsync(Table);
+        string[] second = ["pipe", "to-postgres", "p", "--database", other.Url, "--topic", "in", "--table", "t", "--until-caught-up"];
+        await rig.SendAsync("{'v':1}");
+        await rig.SendAsync(1, (null, "{'v':2}"));
+        await using RunningPipe first = rig.Start();
+        await rig.WaitForRowsAsync(first, "1", "2");
+
+        await RunningPipe.ExpectAsync(rig.Cluster, second, 1, "to another place", "Choose another name");
+        await RunningPipe.ExpectAsync(rig.Cluster, [.. second, "--dry-run"], 1, "to another place");
+        await RunningPipe.ExpectAsync(rig.Cluster, rig.Command("--dry-run"), 0);
+
+        await first.StopAsync();
+        await RunningPipe.ExpectAsync(rig.Cluster, second, 0);
+        Assert.Equal(["1", "2"], await other.QueryAsync("SELECT * FROM t ORDER BY 1"));
+    }
+
+    [Fact]
     public async Task A_running_pipe_stops_if_its_position_is_deleted()
     {
         await using SinkRig rig = await StartAsync(Table);

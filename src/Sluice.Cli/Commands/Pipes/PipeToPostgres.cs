@@ -27,9 +27,11 @@ internal sealed class PipeToPostgres : SinkCommand
         ];
     }
 
-    protected override Task RunPipeAsync(CommandRun run, PipeContext pipe) => _database.UseAsync(run, pipe.Name, database =>
+    protected override Task RunPipeAsync(CommandRun run, PipeContext pipe) => _database.UseAsync(run, pipe.Name, async database =>
     {
         var target = new PostgresTarget(database, run.Get(_table)!, run.Get(_ignoresUnknown));
-        return RunSinkAsync(run, pipe, target.Table, (topic, _) => PostgresSink.OpenAsync(pipe, target, topic), database.DescribeOutage);
+        await RunSinkAsync(
+            run, pipe, target.Table, (topic, _) => PostgresSink.OpenAsync(pipe, target, topic), database.DescribeOutage,
+            await PostgresSink.IdentifyAsync(database, pipe.Stop));
     });
 }

@@ -33,12 +33,14 @@ internal abstract class SinkCommand(string kind, string description) : PipeComma
     /// <param name="target">Where the records go, such as a table's name.</param>
     /// <param name="openSink">Checks the receiving side and opens it. It gets the options for their schemas.</param>
     /// <param name="describeOutage">Describes a passing failure of the receiving side, and returns null for all others.</param>
+    /// <param name="place">See <see cref="SinkIdentity.Place"/>.</param>
     protected async Task RunSinkAsync(
         CommandRun run, PipeContext pipe, string target, Func<SinkTopic, SinkOptions, Task<ISink>> openSink,
-        Func<Exception, string?> describeOutage)
+        Func<Exception, string?> describeOutage, string? place = null)
     {
         (FieldFormat keys, FieldFormat values) = (_decoding.ReadKeys(run) ?? DefaultKeys, _decoding.ReadValues(run) ?? FieldFormat.Auto);
-        SetDefaults(run.ChooseCluster().Properties);
+        SinkIdentity? identity = place is null ? null : new(pipe.Name, run.Get(_topic)!, place);
+        SetDefaults(run.ChooseCluster().Properties, identity);
         await using KafkaClient client = await ConnectAsync<ConsumerConfig>(run, pipe);
         string topic = (await client.Admin.FindTopicAsync(run.Get(_topic)!)).Name;
         await using var registry = new ChosenRegistry(run);
@@ -47,6 +49,7 @@ internal abstract class SinkCommand(string kind, string description) : PipeComma
         options = new SinkOptions(Name, topic, keys, values, () => schemas.Value)
         {
             HasDeadLetters = run.Get(_deadLetters), OpenSinkAsync = found => openSink(found, options), DescribeOutage = describeOutage,
+            Identity = identity,
         };
         var sink = new SinkPipe(pipe, client, options);
         if (!pipe.IsDryRun)
@@ -59,8 +62,10 @@ internal abstract class SinkCommand(string kind, string description) : PipeComma
         run.Say($"Would store up to {HumanText.FormatCount(records, "record")} now. Nothing was changed.");
     }
 
-    private static void SetDefaults(ClientProperties properties)
+    private static void SetDefaults(ClientProperties properties, SinkIdentity? identity)
     {
+        if (identity is not null) properties.SetDefault("client.id", identity.ClientId);
+
         // Small fetches keep the memory low, however many partitions there are.
         if (!properties.Values.ContainsKey("max.partition.fetch.bytes")) properties.SetDefault("fetch.max.bytes", $"{4 << 20}");
 

@@ -43,7 +43,7 @@ internal sealed class ChosenRegistry(CommandRun run) : IAsyncDisposable
     {
         _client ??= ChecksCluster
             ? await Cluster.ConnectAsync<ClientConfig>(run.Terminal)
-            : Cluster.Properties.CreateClient<ClientConfig>(Output.Nowhere);
+            : Cluster.Properties.CreateClient<ClientConfig>(run.Terminal.Muted());
         return _client.Admin;
     }
 }

@@ -12,8 +12,6 @@ internal sealed class RowChangeSerde<T>(ISerde<T> rows) : ISerde<Change<T>>
     /// <summary>The letters of the operations, in the order of <see cref="ChangeOperation"/>.</summary>
     private const string Letters = "?rcudt";
 
-    private const string Placeholder = "__debezium_unavailable_value";
-
     /// <summary>Reads a row that lacks columns for a good reason, even if the type's members are <c>required</c>.</summary>
     private ISerde<T> PartialRows => field ??= rows is not JsonSerde<T> { Contracts.Given: { } given } ? rows : new SerdeRegistry()
         .UseJson(new JsonSerializerOptions(given) { TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(RequireNothing) })
@@ -41,7 +39,7 @@ internal sealed class RowChangeSerde<T>(ISerde<T> rows) : ISerde<Change<T>>
             Operation = (ChangeOperation)operation, Before = before.IsEmpty ? default : PartialRows.Deserialize(before, false, context),
         };
         if (after.IsEmpty) return change;
-        return after.IndexOf("\"__debezium_unavailable_value\""u8) < 0
+        return after.IndexOf(Placeholders.Utf8) < 0
             ? change with { After = rows.Deserialize(after, false, context) }
             : ReadIncomplete(change, after, context);
     }
@@ -81,13 +79,19 @@ internal sealed class RowChangeSerde<T>(ISerde<T> rows) : ISerde<Change<T>>
     /// <summary>The placeholder is a string whatever the column's type, so it is left out for the members that can't take one.</summary>
     private Change<T> ReadIncomplete(Change<T> change, ReadOnlySpan<byte> after, SerializationContext context)
     {
-        JsonObject row = JsonNode.Parse(after)!.AsObject();
-        string[] missing = [.. from column in row where column.Value is JsonValue text && $"{text}" == Placeholder select column.Key];
+        if (JsonNode.Parse(after, documentOptions: new() { MaxDepth = int.MaxValue }) is not JsonObject row)
+            throw new JsonException("The record's \"after\" is not an object.");
+        IEnumerable<string> marked = row.Where(static column => column.Value is JsonValue text && $"{text}" == Placeholders.Text)
+            .Select(static column => column.Key);
+        if (context.Headers?.TryGetLast(Placeholders.Header, out Header header) == true)
+            marked = Placeholders.ReadHeader(header.Value.Span) ?? marked;
+        string[] missing = [.. marked];
+        if (missing is []) return change with { After = rows.Deserialize(after, false, context) };
         foreach (string column in missing) row.Remove(column);
         T best = Read();
         foreach (string column in missing)
         {
-            row[column] = Placeholder;
+            row[column] = Placeholders.Text;
             try
             {
                 best = Read();

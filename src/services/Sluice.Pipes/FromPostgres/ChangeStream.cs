@@ -9,7 +9,7 @@ namespace Sluice.Pipes.FromPostgres;
 /// <summary>
 /// Reads the slot, and decides when the records are committed. The position is committed with the records, and only then is the slot told.
 /// </summary>
-internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, ChangeDecoder decoder, PipePosition stored)
+internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, ChangeDecoder decoder, PipePosition stored, long slotLsn)
 {
     /// <summary>PostgreSQL sends each message alone. Waking up for each would cost more CPU time than decoding does.</summary>
     private static readonly TimeSpan Nap = TimeSpan.FromMilliseconds(2);
@@ -17,12 +17,10 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
     /// <summary>How often the position is committed while only other tables change, or while a slow transaction arrives.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
 
+    private readonly StreamCursor _cursor = new(stored.Stream!.Value, slotLsn, source.Names);
     private LogicalReplicationConnection _connection = null!;
-    private StreamPosition _position = stored.Stream!.Value;
-    private long _committedLsn = stored.Stream!.Value.Lsn;
-    private long? _commitLsn; // of the database transaction that is arriving
-    private long _beganAt; // when its first message came
-    private long _changes, _changesWritten; // of that transaction: those that have arrived, and those that an earlier attempt wrote
+    private long _committedLsn = slotLsn;
+    private long _beganAt; // when the first message of the newest database transaction came
     private int _transactions, _transactionsBefore; // those with records, in the open Kafka transaction and in the previous one
 
     /// <summary>Any thread may read it.</summary>
@@ -33,7 +31,7 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
 
     /// <summary>A database transaction that has only just begun is not split for the sake of the interval.</summary>
     private bool IsOverdue =>
-        writer.SinceCommit >= IdleInterval && (_commitLsn is null || source.Time.GetElapsedTime(_beganAt) >= IdleInterval);
+        writer.SinceCommit >= IdleInterval && (!_cursor.IsInTransaction || source.Time.GetElapsedTime(_beganAt) >= IdleInterval);
 
     /// <param name="endLsn">Where to stop, or <see cref="long.MaxValue"/>.</param>
     public async Task RunAsync(long endLsn, CancellationToken cancellation)
@@ -43,11 +41,11 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
         string slot = source.Names.Slot;
         IAsyncEnumerator<PgOutputReplicationMessage> messages = connection.StartReplication(
             new PgOutputReplicationSlot(slot), new PgOutputReplicationOptions(slot, PgOutputProtocolVersion.V1), reading.Token,
-            new NpgsqlLogSequenceNumber((ulong)_position.Lsn)).GetAsyncEnumerator(CancellationToken.None);
+            new NpgsqlLogSequenceNumber((ulong)_cursor.ReadLsn)).GetAsyncEnumerator(CancellationToken.None);
         Task<bool>? waiting = null;
         try
         {
-            while (_position.Lsn < endLsn)
+            while (_cursor.ReadLsn < endLsn)
             {
                 cancellation.ThrowIfCancellationRequested();
 #pragma warning disable CA2012 // It is consumed once: by AsTask if the read must wait, and by Result otherwise.
@@ -81,7 +79,7 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
             // There was nothing to read, so the replication never began, or it has just broken. A slot may be behind the position.
             return;
         }
-        await source.Database.AwaitConfirmationAsync(source.Names, _position.Lsn, cancellation);
+        await source.Database.AwaitConfirmationAsync(source.Names, _cursor.ReadLsn, cancellation);
     }
 
     /// <summary>Commits and advances the position while no message arrives. Returns false if the position has reached the end.</summary>
@@ -93,13 +91,13 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
             // transactions it has been handled too. A message that is just arriving raises the LSN only to its own transaction's start.
             long received = (long)(ulong)_connection.LastReceivedLsn;
             if (next.IsCompleted) return true;
-            bool isBetweenTransactions = _commitLsn is null;
-            if (isBetweenTransactions && _position.SplitCommitLsn == 0 && received > _position.Lsn) _position = StreamPosition.At(received);
-            if (_position.Lsn >= endLsn) return false;
+            _cursor.Pass(received);
+            if (_cursor.ReadLsn >= endLsn) return false;
 
+            bool isBetweenTransactions = !_cursor.IsInTransaction;
             bool hasRecords = writer.OpenBytes > 0;
             bool isDue = hasRecords && isBetweenTransactions && writer.SinceCommit >= CommitGap;
-            bool isBusy = hasRecords && (isBetweenTransactions || _changes > 100);
+            bool isBusy = hasRecords && (isBetweenTransactions || _cursor.Changes > 100);
             if (isDue || IsOverdue) await CommitAsync();
             else if (isBusy) await Task.Delay(Nap, source.Time, cancellation);
             else await next.WaitAsync(endLsn == long.MaxValue ? IdleInterval / 5 : 10 * Nap, source.Time, cancellation)
@@ -113,28 +111,26 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
         switch (message)
         {
             case InsertMessage or UpdateMessage or DeleteMessage or TruncateMessage:
-                if (_changes < _changesWritten)
+                if (_cursor.IsNextChangeWritten)
                 {
-                    _changes++;
+                    _cursor.CountChange();
                     return default;
                 }
 
                 // Only a transaction that is larger than a full Kafka transaction is split, or one that is very slow.
                 bool isHuge = writer.OpenBytes >= 2 * ChangeWriter.FullBytes;
-                if (isHuge || (_changes % 16 == 15 && IsOverdue)) return SplitAsync(message);
-                _changes++;
+                if (isHuge || (_cursor.Changes % 16 == 15 && IsOverdue)) return SplitAsync(message);
+                _cursor.CountChange();
                 return decoder.WriteAsync(message);
             case BeginMessage begin:
-                _commitLsn = (long)(ulong)begin.TransactionFinalLsn;
-                _changesWritten = _position.CountWritten(_commitLsn.Value) ?? throw Continuity.PartIsMissing(source.Names);
-                (_changes, _beganAt) = (0, source.Time.GetTimestamp());
+                long time = (begin.TransactionCommitTimestamp - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+                _cursor.Begin(new DatabaseCommit((long)(ulong)begin.TransactionFinalLsn, time));
+                _beganAt = source.Time.GetTimestamp();
                 decoder.Begin(begin);
                 return default;
             case CommitMessage commit:
-                long end = (long)(ulong)commit.TransactionEndLsn;
-                if (end > _position.Lsn) _position = StreamPosition.At(end);
-                _commitLsn = null;
-                if (_changes > 0) _transactions++;
+                _cursor.End((long)(ulong)commit.TransactionEndLsn);
+                if (_cursor.Changes > 0) _transactions++;
                 return writer.OpenBytes >= ChangeWriter.FullBytes || IsOverdue ? new(CommitAsync()) : default;
             case RelationMessage relation:
                 decoder.OnDescribed(relation);
@@ -147,18 +143,17 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
     private async ValueTask SplitAsync(PgOutputReplicationMessage message)
     {
         await CommitAsync();
-        _changes++;
+        _cursor.CountChange();
         await decoder.WriteAsync(message);
     }
 
     private async Task CommitAsync()
     {
-        if (_commitLsn is { } open && _changes > _changesWritten) _position = new(_position.Lsn, open, _changes);
-        await writer.StoreAsync(PositionTopic.Encode(stored with { Stream = _position }));
+        await writer.StoreAsync(PositionTopic.Encode(stored with { Stream = _cursor.Position }));
         await writer.CommitAsync();
-        _connection.SetReplicationStatus(new NpgsqlLogSequenceNumber((ulong)_position.Lsn));
-        if (_position.Lsn > _committedLsn) source.Report.OnStep();
-        Volatile.Write(ref _committedLsn, _position.Lsn);
+        _connection.SetReplicationStatus(new NpgsqlLogSequenceNumber((ulong)_cursor.ReadLsn));
+        if (_cursor.ReadLsn > _committedLsn) source.Report.OnStep();
+        Volatile.Write(ref _committedLsn, _cursor.ReadLsn);
         (_transactionsBefore, _transactions) = (_transactions, 0);
     }
 }

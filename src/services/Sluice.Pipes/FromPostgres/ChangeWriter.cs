@@ -1,6 +1,8 @@
+using System.Text.Json.Nodes;
 using Sluice.Base;
 using Sluice.Pipes.FromPostgres.Positions;
 using Sluice.Pipes.FromPostgres.Records;
+using Sluice.Serialization;
 using Bytes = System.ReadOnlyMemory<byte>?;
 
 namespace Sluice.Pipes.FromPostgres;
@@ -43,9 +45,9 @@ internal sealed class ChangeWriter(SourceContext source, CancellationToken cance
         if (!table.Format.TryWrite(in change, source.Time.GetUtcNow().ToUnixTimeMilliseconds(), _key, _value))
             return PrepareAndWriteAsync(table, change);
         if (_value.Length > _largest.Bytes) _largest = (table.Topic, _value.Length);
-        return change.Operation is RowChange.Delete or RowChange.Truncate
+        return change.After is null
             ? EnqueueSeveralAsync(table, change.Operation)
-            : EnqueueAsync(table, _value.Memory, partition: null);
+            : EnqueueAsync(table, _value.Memory, headers: ListUnavailable(table, change.After));
     }
 
     /// <summary>Adds a record of the <see cref="PositionTopic"/> to the open transaction.</summary>
@@ -114,16 +116,24 @@ internal sealed class ChangeWriter(SourceContext source, CancellationToken cance
             for (int partition = 0; partition < table.Partitions; partition++) await EnqueueAsync(table, _value.Memory, partition);
             return;
         }
-        await EnqueueAsync(table, _value.Memory, partition: null);
-        await EnqueueAsync(table, value: null, partition: null);
+        await EnqueueAsync(table, _value.Memory);
+        await EnqueueAsync(table, value: null);
     }
 
-    private ValueTask EnqueueAsync(FollowedTable table, Bytes value, int? partition)
+    /// <summary>Returns null unless a reader could take something in the record for a placeholder.</summary>
+    private Headers? ListUnavailable(FollowedTable table, Row row)
+    {
+        if (_value.Span.IndexOf(Placeholders.Utf8) < 0 && _value.Span.IndexOf(Placeholders.InBase64) < 0) return null;
+        var names = new JsonArray([.. row.FindUnavailable().Select(table.Format.NameOf).Select(static name => (JsonNode)name)]);
+        return new Headers().Add(Placeholders.Header, names.ToJsonString());
+    }
+
+    private ValueTask EnqueueAsync(FollowedTable table, Bytes value, int? partition = null, Headers? headers = null)
     {
         Check.That(_key.Length > 0);
         if (table.Uncommitted++ == 0) _written.Add(table);
         OpenBytes += _key.Length + value.GetValueOrDefault().Length;
-        var record = new ProducerRecord<Bytes, Bytes>(table.Topic, _key.Memory, value) { Partition = partition };
+        var record = new ProducerRecord<Bytes, Bytes>(table.Topic, _key.Memory, value) { Partition = partition, Headers = headers };
         return _transaction!.EnqueueAsync(record, onDelivery: null, state: null, cancellation);
     }
 }

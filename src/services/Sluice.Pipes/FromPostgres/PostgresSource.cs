@@ -75,7 +75,8 @@ internal sealed class PostgresSource(PipeContext pipe, SourceOptions options, Ka
         foreach (FollowedTable table in tables) pipe.Report.AddRecords(table.Topic, 0);
         pipe.Report.OnRecovered();
 
-        var stream = new ChangeStream(source, writer, new ChangeDecoder(source, writer, tables, writing.Token), position);
+        long slotLsn = plan.Slot?.ConfirmedLsn ?? position.Stream!.Value.Lsn;
+        var stream = new ChangeStream(source, writer, new ChangeDecoder(source, writer, tables, writing.Token), position, slotLsn);
         var watch = new SourceWatch(source, tables, stream, writer);
         try
         {

@@ -69,13 +69,26 @@ internal sealed class SourceSetup(SourceContext source, ChangeWriter writer, Sou
     /// <summary>Returns the tables of the plan, in its order, with their memberships.</summary>
     private async Task<CatalogTable[]> PublishAsync()
     {
-        string[] missing =
-            [.. plan.Tables.Where(static table => table.Membership is null).Select(static table => $"ONLY {table.Name.Quoted}")];
-        if (missing.Length == 0) return plan.Tables;
-        await source.Database.QueryAsync(TableRules.ToPublish(_names, plan.Server, missing), [], cancellation);
+        string[] missing = [.. from table in plan.Tables where table.Membership is null select $"ONLY {table.Name.Quoted}"];
+        if (missing is not []) await source.Database.QueryAsync(TableRules.ToPublish(_names, plan.Server, missing), [], cancellation);
+        if (plan.Slot is not null && plan.Server.MayPublish) await RepublishNewTablesAsync();
         var published = (await source.Catalog.ReadTablesAsync([], [], _names, cancellation)).ToDictionary(static table => table.Oid);
         return Array.ConvertAll(plan.Tables, table => published.GetValueOrDefault(table.Oid)
             ?? throw new CommandFailedException($"{table.Name} was replaced while the pipe started.\nStart the pipe again."));
+    }
+
+    /// <summary>
+    /// Before 14.18, 15.13, 16.9 and 17.5, a transaction that was open when a table joined the publication makes the slot remember the
+    /// table as unpublished. Once such transactions have ended, joining anew makes the slot look again. A lock on the table would help
+    /// too, but would hold up the application.
+    /// </summary>
+    private async Task RepublishNewTablesAsync()
+    {
+        string[] tables = [.. from table in plan.Tables where table.IsOwned && plan.FindPosition(table) is null select table.Name.Quoted];
+        if (tables is []) return;
+        await source.Database.AwaitOpenTransactionsAsync(source.Report, cancellation);
+        (string alter, string list) = ($"ALTER PUBLICATION {_names.Slot}", $"TABLE ONLY {string.Join(", ONLY ", tables)}");
+        await source.Database.QueryAsync($"{alter} DROP {list}; {alter} ADD {list}", [], cancellation);
     }
 
     private async Task<long> CreateSlotAsync()

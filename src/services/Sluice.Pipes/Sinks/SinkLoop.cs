@@ -20,6 +20,8 @@ internal sealed class SinkLoop : IAsyncDisposable
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(8);
 
     private readonly PipeContext _pipe;
+    private readonly IAdminClient _admin;
+    private readonly SinkIdentity? _identity;
     private readonly ISink _sink;
     private readonly StoredPositions _positions;
     private readonly IConsumer<byte[]?, byte[]?> _consumer;
@@ -42,7 +44,7 @@ internal sealed class SinkLoop : IAsyncDisposable
         PipeContext pipe, KafkaClient client, SinkOptions options, SinkTopic topic, ISink sink, StoredPositions positions,
         DeadLetterWriter? deadLetters)
     {
-        (_pipe, _sink, _positions) = (pipe, sink, positions);
+        (_pipe, _admin, _identity, _sink, _positions) = (pipe, client.Admin, options.Identity, sink, positions);
         _abort = new CancellationTokenSource(Timeout.InfiniteTimeSpan, pipe.Time);
 #pragma warning disable RS0030 // The source has the command's clock.
         _onStop = pipe.Stop.Register(() => _abort.CancelAfter(StopTimeout));
@@ -215,6 +217,9 @@ internal sealed class SinkLoop : IAsyncDisposable
     private async ValueTask OnAssignedAsync(IReadOnlyList<TopicPartition> assigned)
     {
         if (!_isRunning) return;
+
+        // Of two processes that start at once, at least the second to join sees the other.
+        if (!_hasJoined && _identity is not null) await _identity.CheckAsync(_admin, _abort.Token);
         await ClaimAsync(assigned);
         _hasJoined = true;
     }

@@ -13,6 +13,9 @@ internal sealed record SinkOptions(string Kind, string Topic, FieldFormat Keys, 
 {
     public required bool HasDeadLetters { get; init; }
 
+    /// <summary>Null for a sink that can't tell its places apart.</summary>
+    public SinkIdentity? Identity { get; init; }
+
     /// <summary>Checks the receiving side, and opens it. In a dry run, it must create nothing.</summary>
     public required Func<SinkTopic, Task<ISink>> OpenSinkAsync { get; init; }
 

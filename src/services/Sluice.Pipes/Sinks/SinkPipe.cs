@@ -53,7 +53,12 @@ internal sealed class SinkPipe(PipeContext pipe, KafkaClient client, SinkOptions
         }
     }
 
-    private async Task<SinkTopic> FindTopicAsync() => new(client.Admin, await client.Admin.DescribeTopicAsync(options.Topic, pipe.Stop));
+    private async Task<SinkTopic> FindTopicAsync()
+    {
+        // A process that is refused here has not disturbed the running ones.
+        if (options.Identity is { } identity) await identity.CheckAsync(client.Admin, pipe.Stop);
+        return new(client.Admin, await client.Admin.DescribeTopicAsync(options.Topic, pipe.Stop));
+    }
 
     /// <summary>A transaction that has just committed is still open for a moment, until its markers are written.</summary>
     private async Task<long[]> FindEndsAsync(SinkTopic topic)

@@ -67,6 +67,15 @@ internal sealed class PostgresSink : ISink
         }
     }
 
+    /// <summary>Returns the <see cref="SinkIdentity.Place"/> of a database, which a failover doesn't change.</summary>
+    public static async Task<string> IdentifyAsync(PostgresAddress database, CancellationToken cancellation)
+    {
+        const string Query = "SELECT system_identifier || '/' || current_database() FROM pg_control_system()";
+        await using NpgsqlDataSource source = database.CreateDataSource();
+        await using NpgsqlConnection connection = await source.OpenConnectionAsync(cancellation);
+        return (await connection.QueryAsync(Query, [], static row => row.GetString(0), cancellation))[0];
+    }
+
     public TimeSpan FindDelay(TimeSpan sinceLastCommit) => CommitInterval - sinceLastCommit;
 
     public async Task<IReadOnlyDictionary<int, SinkPosition>> ReadPositionsAsync(CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Sluice.Operations.Records;
+using Sluice.Serialization;
 using Cell = System.ReadOnlyMemory<byte>?;
 
 namespace Sluice.Pipes.ToPostgres;
@@ -25,10 +26,6 @@ internal sealed class RowCells(TargetTable table, FieldMap fields, CellWriter wr
     /// <summary>The texts of the primary key, or null unless the row has them all.</summary>
     public Cell Key => writer.Join(Cells, table.Key);
 
-    private static ReadOnlySpan<byte> Placeholder => "__debezium_unavailable_value"u8;
-
-    private static ReadOnlySpan<byte> PlaceholderInBase64 => "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="u8;
-
     public static bool IsObject(ReadOnlySpan<byte> key) => key.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'];
 
     public void Clear()
@@ -38,7 +35,9 @@ internal sealed class RowCells(TargetTable table, FieldMap fields, CellWriter wr
         HasPlaceholder = false;
     }
 
-    public void ReadRow(ReadOnlySpan<byte> json, bool mayHavePlaceholders)
+    /// <param name="json">The row.</param>
+    /// <param name="unavailable">The fields in which a placeholder counts as one, or null for all.</param>
+    public void ReadRow(ReadOnlySpan<byte> json, string[]? unavailable)
     {
         Clear();
         var reader = new Utf8JsonReader(json, JsonOptions);
@@ -51,9 +50,10 @@ internal sealed class RowCells(TargetTable table, FieldMap fields, CellWriter wr
                 throw new FormatException($"{table.Name} has no column for the field {Excerpt(ref reader)}. "
                     + "Add the column, or use --ignore-unknown-fields.");
             }
+            bool mayBeUnavailable = unavailable is not [] && unavailable?.Contains(reader.GetString()) != false;
             reader.Read();
             if (index == FieldMap.NoColumn || table.Columns[index].IsGenerated) reader.Skip();
-            else if (mayHavePlaceholders && SkipsPlaceholder(ref reader)) HasPlaceholder = true;
+            else if (mayBeUnavailable && SkipsPlaceholder(ref reader)) HasPlaceholder = true;
             else Set(index, ref reader, json);
         }
         reader.Read(); // This throws if anything follows the object.
@@ -112,8 +112,9 @@ internal sealed class RowCells(TargetTable table, FieldMap fields, CellWriter wr
         return true;
     }
 
+    /// <summary>No source writes the placeholder with escapes.</summary>
     private static bool IsPlaceholder(ref Utf8JsonReader reader) =>
-        reader.TokenType == JsonTokenType.String && (reader.ValueTextEquals(Placeholder) || reader.ValueTextEquals(PlaceholderInBase64));
+        reader.ValueSpan.SequenceEqual(Placeholders.Utf8) || reader.ValueSpan.SequenceEqual(Placeholders.InBase64);
 
     private void Set(int index, ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
     {

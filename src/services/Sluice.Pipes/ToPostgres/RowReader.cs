@@ -2,6 +2,7 @@ using System.Text.Json;
 using Sluice.Operations.Records;
 using Sluice.Pipes.Sinks;
 using Sluice.Schemas;
+using Sluice.Serialization;
 using Cell = System.ReadOnlyMemory<byte>?;
 
 namespace Sluice.Pipes.ToPostgres;
@@ -72,7 +73,7 @@ internal sealed class RowReader
             if (change.Operation == 't' && partitions > 1) return RefuseTruncation();
 
             if (record.Value.IsNull) AddDelete(before: [], record.Key, isChange: false);
-            else if (isChange) AddChange(change, record.Key);
+            else if (isChange) AddChange(change, record);
             else AddPlain(json, record.Key);
             (Bytes, HasChanges) = (Bytes + json.Length + record.Stored.Key.Length, HasChanges || isChange);
             return null;
@@ -100,22 +101,22 @@ internal sealed class RowReader
 
     private void AddPlain(ReadOnlySpan<byte> json, in ShownField key)
     {
-        _row.ReadRow(json, mayHavePlaceholders: false);
+        _row.ReadRow(json, unavailable: []);
         CompleteKey(key);
         Batch.Add(FindShape(RowAction.Write, _row), _row.Cells, _row.Key, isChange: false);
     }
 
-    private void AddChange(ChangeEnvelope change, in ShownField key)
+    private void AddChange(ChangeEnvelope change, in DecodedRecord record)
     {
         if (change.Operation == 't') Batch.Add(FindShape(RowAction.DeleteAll, _row), [], key: null, isChange: true);
-        else if (change.Operation == 'd') AddDelete(change.Before, key, isChange: true);
-        else AddWrite(change, key);
+        else if (change.Operation == 'd') AddDelete(change.Before, record.Key, isChange: true);
+        else AddWrite(change, record.Key, Placeholders.ReadHeader(record.Stored.Headers.FindLast(Placeholders.Header)));
     }
 
-    private void AddWrite(ChangeEnvelope change, in ShownField recordKey)
+    private void AddWrite(ChangeEnvelope change, in ShownField recordKey, string[]? unavailable)
     {
         // A copy of a table has all values, so there the placeholder's text is somebody's data.
-        _row.ReadRow(change.After.IsEmpty ? "null"u8 : change.After, mayHavePlaceholders: change.Operation != 'r');
+        _row.ReadRow(change.After.IsEmpty ? "null"u8 : change.After, change.Operation == 'r' ? [] : unavailable);
         if (change.Operation == 'u' || _row.HasPlaceholder) RequireKey("An update");
 
         // The value is read to its end first, because decoding the record's key can reuse its buffer.

@@ -13,45 +13,53 @@ namespace Sluice.Pipes.FromPostgres.Database;
 /// </summary>
 internal sealed class LargeValues(SourceContext source)
 {
+    /// <summary>The present names of the columns that a table had for a transaction, in their order. A dropped column has none.</summary>
+    private const string PresentNames = """
+        SELECT CASE WHEN NOT attisdropped THEN attname END FROM pg_attribute
+        WHERE attrelid = $1::oid AND attnum > 0 AND attgenerated = '' AND (NOT attisdropped OR age(xmin) BETWEEN 0 AND age($2::xid))
+        ORDER BY attnum
+        """;
+
     private readonly Polling _polling = new(source.Time, TimeSpan.FromMilliseconds(1)) { MaxInterval = TimeSpan.FromMilliseconds(200) };
 
     public async Task FillAsync(FollowedTable table, Row row, uint transactionId, CancellationToken cancellation)
     {
         TableShape shape = table.Shape!;
-        int[] missing = [.. Enumerable.Range(0, row.Count).Where(column => row.CellOf(column) == Cell.Unavailable)];
-        if (await FindAsync(missing) is { } all)
-        {
-            Fill(missing, all);
-            return;
-        }
+        string[] names = Array.ConvertAll(shape.Columns, static column => column.Name);
+        if (await TryFillAsync(row.FindUnavailable())) return;
 
-        // One of the columns has been dropped or renamed since the update. The others are still there.
-        foreach (int column in missing)
+        // A column has been renamed or dropped since the update. The slot identifies a column only by its name and its place.
+        List<string?[]> present = await source.Database.QueryAsync(
+            PresentNames, [Queries.ToText(table.Catalog.Oid), Queries.ToText(transactionId)], cancellation);
+        foreach (int column in row.FindUnavailable())
         {
-            if (await FindAsync([column]) is { } one) Fill([column], one);
+            if (await TryFillAsync([column]) || column >= present.Count) continue;
+            if (present[column][0] is not { } name) row.Drop(column);
+            else if (!names.Contains(name)) names[column] = name;
         }
+        await TryFillAsync(row.FindUnavailable());
 
-        void Fill(int[] columns, string?[] values)
+        async Task<bool> TryFillAsync(int[] columns)
         {
+            string query = CreateQuery(table.Catalog, columns.Select(index => shape.Columns[index] with { Name = names[index] }));
+            object[] key = Array.ConvertAll<int, object>(shape.Key, row.GetString);
+            if (await ReadAsync(query, key, transactionId, cancellation) is not { } values) return false;
             foreach ((int column, string? value) in columns.Zip(values))
             {
                 if (value is not null) row.Fill(column, Encoding.UTF8.GetBytes(value));
             }
+            return true;
         }
-
-        Task<string?[]?> FindAsync(int[] columns) => ReadAsync(
-            CreateQuery(table, columns), Array.ConvertAll<int, object>(shape.Key, row.GetString), transactionId, cancellation);
     }
 
-    private static string CreateQuery(FollowedTable table, int[] columns)
+    private static string CreateQuery(CatalogTable table, IEnumerable<Column> columns)
     {
-        IEnumerable<string> values = columns.Select(index => table.Shape!.Columns[index]).Select(static column =>
-            $"CASE WHEN pg_typeof(t.{Sql.Quote(column.Name)})::oid IN ({ListFittingTypes(column)}) THEN t.{Sql.Quote(column.Name)} END");
-        CatalogTable catalog = table.Catalog;
-        IEnumerable<string> conditions = catalog.Key.Select(
-            (name, i) => $"t.{Sql.Quote(name)} OPERATOR({catalog.KeySchemas[i]}.=) ${i + 1}::{catalog.KeyTypes[i]}");
-        return $"SELECT pg_current_snapshot(), {string.Join(", ", values)} "
-            + $"FROM (SELECT) AS one LEFT JOIN {catalog.From} AS t ON {string.Join(" AND ", conditions)}";
+        IEnumerable<string> values = columns.Select(static column =>
+            $", CASE WHEN pg_typeof(t.{Sql.Quote(column.Name)})::oid IN ({ListFittingTypes(column)}) THEN t.{Sql.Quote(column.Name)} END");
+        IEnumerable<string> conditions = table.Key.Select(
+            (name, i) => $"t.{Sql.Quote(name)} OPERATOR({table.KeySchemas[i]}.=) ${i + 1}::{table.KeyTypes[i]}");
+        return $"SELECT pg_current_snapshot(){string.Concat(values)} "
+            + $"FROM (SELECT) AS one LEFT JOIN {table.From} AS t ON {string.Join(" AND ", conditions)}";
     }
 
     /// <summary>A column's type may have changed since the update. Only the text of these types fits the record.</summary>

@@ -53,7 +53,12 @@ internal static class TableRules
         }
         CatalogTable[] unpublished = Array.FindAll(tables, static table => table.Membership is null);
         if (unpublished.Any(table => !table.IsOwned || !server.MayPublish))
-            fixes.Add($"{ToPublish(names, server, unpublished.Select(static table => $"ONLY {table.Name}"))};");
+        {
+            // Without the lock, an open transaction can make the slot of an old minor release pass over the table.
+            string publish = ToPublish(names, server, unpublished.Select(static table => $"ONLY {table.Name}"));
+            string locked = $"BEGIN; LOCK {string.Join(", ", unpublished.Select(static one => one.Name))} IN SHARE MODE; {publish}; COMMIT";
+            fixes.Add($"{(server.Publication is null ? publish : locked)};");
+        }
         if (fixes.Count == 0) return;
         throw new CommandFailedException($"The user {user} lacks rights.\nAn administrator can run:\n{string.Join('\n', fixes.Distinct())}")
         {

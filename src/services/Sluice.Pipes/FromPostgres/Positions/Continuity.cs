@@ -34,8 +34,7 @@ internal static class Continuity
         if (slot.ConfirmedLsn > position.Lsn)
             throw Stop($"The slot {names.Slot} is ahead of the pipe's position. It was made anew, or another program has read it.", names);
         long copiedLsn = stored.Tables.Values.Max(static table => table.SnapshotLsn);
-        if (((long[])[position.Lsn, position.SplitCommitLsn + 1, copiedLsn]).Max() > server.SharedUpToLsn)
-            throw Stop("The topics have changes that the database has lost in a failover or a restore.", names);
+        if (((long[])[position.Lsn, position.SplitCommitLsn + 1, copiedLsn]).Max() > server.SharedUpToLsn) throw ChangesAreLost(names);
         if (server.Publication is null) throw Stop($"The publication {names.Slot} is gone, and with it the changes since then.", names);
     }
 
@@ -82,8 +81,8 @@ internal static class Continuity
     public static CommandFailedException KeyChanged(TableName table, SourceNames names) =>
         Stop($"The primary key or the replica identity of {table} has changed, so new records would not replace the old ones.", names);
 
-    public static CommandFailedException PartIsMissing(SourceNames names) =>
-        Stop("The topics have the first part of a transaction that the database no longer has.", names);
+    public static CommandFailedException ChangesAreLost(SourceNames names) =>
+        Stop("The topics have changes that the database has lost in a failover or a restore.", names);
 
     public static CommandFailedException SlotOfAnotherDatabase(Slot slot, SourceNames names) => new(
         $"The replication slot {names.Slot} belongs to the database \"{slot.Database}\" of this server.\n"

@@ -6,13 +6,8 @@ namespace Sluice.Pipes.FromPostgres.Positions;
 /// <param name="SplitChanges">The number of changes in that part. Several rows can share an LSN, so only a count tells them apart.</param>
 internal readonly record struct StreamPosition(long Lsn, long SplitCommitLsn, long SplitChanges)
 {
-    public static StreamPosition At(long lsn) => new(lsn, 0, 0);
+    /// <summary>The newest transaction that has changes in the topics. It is missing until the pipe has read the slot.</summary>
+    public DatabaseCommit? Last { get; init; }
 
-    /// <summary>Returns how many changes of a transaction are in the topics already, or null if a part of another one is missing.</summary>
-    public long? CountWritten(long commitLsn)
-    {
-        if (commitLsn < Lsn) return long.MaxValue;
-        if (SplitCommitLsn == 0) return 0;
-        return commitLsn == SplitCommitLsn ? SplitChanges : null;
-    }
+    public static StreamPosition At(long lsn) => new(lsn, 0, 0);
 }

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Text;
 using Sluice.Operations.Schemas;
+using Sluice.Serialization;
 
 namespace Sluice.Pipes.FromPostgres.Records;
 
@@ -30,6 +31,8 @@ internal sealed class AvroFormat(TableShape table, RegistryAccess registry) : IR
             return null;
         }
     }
+
+    public string NameOf(int column) => _schemas.NameOf(column);
 
     public bool TryWrite(in RowChange change, long nowMs, ByteBuffer key, ByteBuffer value)
     {
@@ -94,8 +97,9 @@ internal sealed class AvroFormat(TableShape table, RegistryAccess registry) : IR
     private void WriteColumn(Row row, int index, ByteBuffer output)
     {
         (Cell cell, Column column, int start) = (row.CellOf(index), table.Columns[index], output.Length);
-        AvroValues.WriteLong(cell == Cell.Null ? NullBranch : ValueBranch, output);
-        if (cell == Cell.Null || (cell == Cell.Text && _values.TryWrite(column, row[index], output))) return;
+        bool isNull = cell is Cell.Null or Cell.Dropped;
+        AvroValues.WriteLong(isNull ? NullBranch : ValueBranch, output);
+        if (isNull || (cell == Cell.Text && _values.TryWrite(column, row[index], output))) return;
 
         // As in Debezium, a column of text or bytes holds the placeholder in its own type.
         bool takesPlaceholder = AvroSchemas.IsText(column) || column is { Kind: ValueKind.Bytes, IsArray: false };
@@ -105,7 +109,7 @@ internal sealed class AvroFormat(TableShape table, RegistryAccess registry) : IR
             output.Length = start;
             AvroValues.WriteLong(TextBranch, output);
         }
-        AvroValues.WriteBytes(cell == Cell.Text ? row[index] : RowChange.Placeholder, output);
+        AvroValues.WriteBytes(cell == Cell.Text ? row[index] : Placeholders.Utf8, output);
     }
 
     private async Task<int> RegisterAsync(string part, string schema, CancellationToken cancellation)

@@ -52,6 +52,8 @@ internal sealed class AvroSchemas(TableShape table)
         _ => false,
     };
 
+    public string NameOf(int column) => _fields[column];
+
     /// <summary>Returns a name that two columns have in Avro, or null.</summary>
     public string? FindSharedName() => _fields.CountBy(static name => name).FirstOrDefault(static name => name.Value > 1).Key;
 

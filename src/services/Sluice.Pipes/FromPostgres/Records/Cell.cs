@@ -8,4 +8,7 @@ internal enum Cell
 
     /// <summary>A large (TOASTed) value that an update left unchanged, and that PostgreSQL therefore did not send.</summary>
     Unavailable,
+
+    /// <summary>Such a value in a column that has been dropped since. The record lacks the column, like the records that follow.</summary>
+    Dropped,
 }

@@ -7,6 +7,9 @@ internal interface IRecordFormat
     /// <param name="nowMs">The record's <c>ts_ms</c>.</param>
     bool TryWrite(in RowChange change, long nowMs, ByteBuffer key, ByteBuffer value);
 
+    /// <summary>Returns the name that a column has in the records.</summary>
+    string NameOf(int column);
+
     /// <summary>Registers the schemas that the last <see cref="TryWrite"/> lacked.</summary>
     Task PrepareAsync(CancellationToken cancellation);
 }

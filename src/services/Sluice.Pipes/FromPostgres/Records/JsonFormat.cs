@@ -1,4 +1,5 @@
 using System.Text;
+using Sluice.Serialization;
 
 namespace Sluice.Pipes.FromPostgres.Records;
 
@@ -12,6 +13,8 @@ internal sealed class JsonFormat(TableShape table) : IRecordFormat
     private readonly byte[] _source = Encoding.UTF8.GetBytes(
         $$""","source":{"connector":"postgresql","name":{{Quote(table.Pipe)}},"db":{{Quote(table.Database)}},"""
         + $"\"schema\":{Quote(table.Name.Schema)},\"table\":{Quote(table.Name.Table)},\"ts_ms\":");
+
+    public string NameOf(int column) => table.Columns[column].Name;
 
     public Task PrepareAsync(CancellationToken cancellation) => Task.CompletedTask;
 
@@ -56,13 +59,14 @@ internal sealed class JsonFormat(TableShape table) : IRecordFormat
         char separator = '{';
         foreach (int i in columns)
         {
+            Cell cell = row.CellOf(i);
+            if (cell == Cell.Dropped) continue;
             output.Add(separator);
             separator = ',';
             output.Add(_labels[i]);
-            Cell cell = row.CellOf(i);
             if (cell == Cell.Text) _values.Write(table.Columns[i], row[i], output);
             else if (cell == Cell.Null) output.Add("null"u8);
-            else JsonValues.WriteString(RowChange.Placeholder, output);
+            else JsonValues.WriteString(Placeholders.Utf8, output);
         }
         output.Add('}');
     }

@@ -34,6 +34,10 @@ internal sealed class Row
         _text.Add(text);
     }
 
+    public void Drop(int column) => _columns[column].Cell = Cell.Dropped;
+
+    public int[] FindUnavailable() => [.. Enumerable.Range(0, Count).Where(column => CellOf(column) == Cell.Unavailable)];
+
     /// <summary>Takes a line that <c>COPY</c> has written in its text format, without the line feed.</summary>
     public void ReadCopyLine(ReadOnlySpan<byte> line)
     {

@@ -7,9 +7,6 @@ internal readonly record struct RowChange(char Operation, long Time)
 {
     public const char Read = 'r', Create = 'c', Update = 'u', Delete = 'd', Truncate = 't';
 
-    /// <summary>Stands for a large value that PostgreSQL did not send, and that the table no longer has.</summary>
-    public static ReadOnlySpan<byte> Placeholder => "__debezium_unavailable_value"u8;
-
     public Row? Before { get; init; }
 
     /// <summary>False if only the key of <see cref="Before"/> is known. Its other columns are then left out, and not null.</summary>
