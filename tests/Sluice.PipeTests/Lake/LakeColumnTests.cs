@@ -20,7 +20,7 @@ public sealed class LakeColumnTests : IDisposable
     [InlineData("'int'", "-5", "integer", "-5")]
     [InlineData("'long'", "9223372036854775807", "long", "9223372036854775807")]
     [InlineData("'boolean'", "true", "boolean", "True")]
-    [InlineData("'float'", "'NaN'", "float", "NaN")]
+    [InlineData("'float'", "'NaN'", "float", "+NaN")]
     [InlineData("'double'", "1e300", "double", "1E+300")]
     [InlineData("'bytes'", @"'\u0000\u00ff'", "binary", "x00FF")]
     [InlineData("['null','string']", @"'a\\😀'", "string", @"a\😀")]
@@ -174,12 +174,53 @@ public sealed class LakeColumnTests : IDisposable
         static string Show(JsonNode values) => $"{values["s"]} {values["at"]} {values["_offset"]}";
     }
 
-    [Fact]
-    public async Task A_file_with_NaN_has_no_bounds()
+    [Theory, InlineData("float"), InlineData("double")]
+    public async Task NaN_has_no_sign_and_leaves_neither_the_log_nor_the_footer_with_bounds(string type)
     {
-        await StoreAsync(Avro("{'name':'v','type':'double'}"), "{'v':1}", "{'v':'NaN'}");
+        await StoreAsync(Avro($"{{'name':'n','type':'int'}},{{'name':'v','type':'{type}'}}"), "{'n':1,'v':'NaN'}", "{'n':1,'v':1}");
 
+        await using ParquetReader reader = await ParquetReader.CreateAsync(_lake.DataFiles.Single());
+        var bounds = reader.Metadata!.RowGroups[0].Columns[..2].Select(static column => column.MetaData!.Statistics!);
+        Assert.Equal([true, false], bounds.Select(static one => (one.Min ?? one.Max ?? one.MinValue ?? one.MaxValue) is not null));
         Assert.DoesNotContain("Values", (string)_lake.Find("add")[0]["stats"]!, StringComparison.Ordinal);
+        Assert.Equal(["+NaN", "1"], await _lake.ReadAsync("v"));
+    }
+
+    [Fact]
+    public async Task A_map_with_a_repeated_key_stays_in_raw_because_DuckDB_would_fail_on_the_whole_table()
+    {
+        LocalSchema schema = Avro("{'name':'m','type':{'type':'map','values':'int'}}");
+
+        await StoreAsync(schema, "{'m':{'a':1,'b':2}}", Convert.FromHexString("0602610202620202610400"), "{'m':{'a':1}}");
+
+        Assert.Equal(["null", "\"m\" has a key twice.", "null"], await _lake.ReadAsync("_error"));
+    }
+
+    [Theory]
+    [InlineData("a.proto#M", "", "int32 n = 1;", "string", "{}", "{\"n\":1}")]
+    [InlineData("a.proto#M", "int32 n = 1;", "", "(n:integer)", "(n=1)", "()")]
+    [InlineData("a.avsc", "", "{'name':'n','type':'int'}", "string", "{}", "{\"n\":1}")]
+    [InlineData("a.json", "", "'n':{'type':'integer'}", "string", "{}", "{\"n\":1}")]
+    [InlineData("a.json", "'n':{'type':'integer'}", "", "(n:long)", "(n=1)", "()")]
+    public async Task A_type_without_fields_may_gain_some(string file, string before, string after, string type, string first, string next)
+    {
+        foreach ((long offset, string fields) in new[] { (0, before), (1, after) })
+        {
+            string text = file switch
+            {
+                "a.json" => "{'properties':{'v':{'type':'array','items':{'type':'object','properties':{FIELDS}}}}}",
+                "a.avsc" => "{'type':'record','name':'M','fields':[{'name':'v','type':{'type':'array','items':"
+                    + "{'type':'record','name':'E','fields':[FIELDS]}}}]}",
+                _ => "syntax = 'proto3'; message M { repeated E v = 1; } message E { FIELDS }",
+            };
+            LocalSchema schema = Schema(file, text.Replace("FIELDS", fields, StringComparison.Ordinal));
+            await using ISink sink = await _lake.OpenAsync();
+            Assert.Null(Add(sink, offset, fields is "" ? "{'v':[{}]}" : "{'v':[{'n':1}]}", schema));
+            await CommitAsync(sink, offset == 0 ? null : offset, offset + 1);
+        }
+
+        Assert.Equal($"v:[{type}]", _lake.DescribeColumns());
+        Assert.Equal([$"[{first}]|null", $"[{next}]|null"], await _lake.ReadAsync("v", "_raw"));
     }
 
     [Theory, InlineData("é", "é"), InlineData("\uD7FF", null), InlineData("\U0010FFFF", null), InlineData("😀", "😀")]

@@ -93,15 +93,34 @@ public sealed class LakeCommitTests : IDisposable
     }
 
     [Fact]
-    public async Task A_dry_run_creates_nothing_and_a_folder_with_other_Parquet_files_is_refused()
+    public async Task A_dry_run_creates_nothing()
     {
         await using ISink dry = await _lake.OpenAsync(isDryRun: true);
+
         Assert.Empty(await dry.ReadPositionsAsync(CancellationToken.None));
         Assert.False(Directory.Exists(_lake.Folder));
+    }
 
-        Directory.CreateDirectory(_lake.Folder);
-        File.Create($"{_lake.Folder}/old.parquet").Dispose();
-        await Assert.ThrowsAsync<CommandFailedException>(() => _lake.OpenAsync());
+    [Theory]
+    [InlineData("old.parquet", "old.parquet"), InlineData("notes.txt", "notes.txt"), InlineData("clicks/part-1.parquet", "clicks/")]
+    [InlineData("_SUCCESS", null), InlineData(".git/HEAD", null), InlineData("lost+found/1", null)]
+    public async Task No_table_is_created_where_its_VACUUM_would_delete_other_files(string file, string? named)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName($"{_lake.Folder}/{file}")!);
+        File.Create($"{_lake.Folder}/{file}").Dispose();
+
+        Exception? failure = await Record.ExceptionAsync(async () => await (await _lake.OpenAsync()).DisposeAsync());
+
+        if (named is null) Assert.Null(failure);
+        else Assert.Contains($"has \"{named}\", but is no Delta table", failure?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_folder_is_closed_to_other_users()
+    {
+        await using ISink sink = await _lake.OpenAsync();
+
+        if (!OperatingSystem.IsWindows()) Assert.False(File.GetUnixFileMode(_lake.Folder).HasFlag(UnixFileMode.OtherExecute));
     }
 
     [Fact]

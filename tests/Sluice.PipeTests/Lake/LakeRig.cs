@@ -129,6 +129,8 @@ internal sealed class LakeRig : IDisposable, IReporter
     {
         null => "null",
         string text => text,
+        double.NaN => double.IsNegative((double)value) ? "-NaN" : "+NaN",
+        float.NaN => float.IsNegative((float)value) ? "-NaN" : "+NaN",
         byte[] bytes => $"x{Convert.ToHexString(bytes)}",
         DateTime time => time.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFF", CultureInfo.InvariantCulture),
         IDictionary map =>

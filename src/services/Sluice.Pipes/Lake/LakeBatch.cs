@@ -9,6 +9,11 @@ namespace Sluice.Pipes.Lake;
 /// <param name="table">The table's columns when the batch begins.</param>
 internal sealed class LakeBatch(LakeType table) : IDisposable
 {
+    private const int MaxFiles = 16;
+
+    /// <summary>With thousands of columns that are mostly null, the footer would outgrow the memory long before the file is full.</summary>
+    private const int MaxChunks = 50_000;
+
     private readonly RowType _rows = new(table);
     private readonly List<(FileStream Content, string Statistics)> _finished = [];
     private (FileStream Content, RecordFile Writer)? _open;
@@ -19,13 +24,16 @@ internal sealed class LakeBatch(LakeType table) : IDisposable
     /// <summary>The columns that the batch's files need.</summary>
     public LakeType Columns => _rows.Columns;
 
-    /// <summary>The size of the row groups that are compressed already.</summary>
-    public long Bytes => _finished.Sum(static file => file.Content.Position) + (_open?.Content.Position ?? 0);
-
-    public int FinishedFiles => _finished.Count;
-
     /// <summary>The number of rows with an <c>_error</c> in the finished files.</summary>
     public long ErrorCount { get; private set; }
+
+    /// <param name="maxBytes">Only the row groups that are compressed already count toward it.</param>
+    public bool IsFull(long maxBytes)
+    {
+        long bytes = _finished.Sum(static file => file.Content.Position) + (_open?.Content.Position ?? 0);
+        bool isLarge = bytes >= maxBytes || _open?.Writer.Chunks >= MaxChunks;
+        return isLarge || _finished.Count >= MaxFiles;
+    }
 
     /// <exception cref="ColumnConflictException">The record's schema doesn't fit the columns. The batch is unchanged.</exception>
     public void Add(in DecodedRecord record)

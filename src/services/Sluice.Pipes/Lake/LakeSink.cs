@@ -6,6 +6,7 @@ using Sluice.Pipes.Lake.Delta;
 using Sluice.Pipes.Lake.Types;
 using Sluice.Pipes.Sinks;
 using Sluice.Pipes.ToPostgres;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Remote;
 
 namespace Sluice.Pipes.Lake;
@@ -16,8 +17,6 @@ namespace Sluice.Pipes.Lake;
 /// </summary>
 internal sealed class LakeSink : ISink
 {
-    private const int MaxFilesPerCommit = 16;
-
     private readonly PipeContext _pipe;
     private readonly LakeTarget _target;
     private readonly IConditionalStore _store;
@@ -34,7 +33,7 @@ internal sealed class LakeSink : ISink
         _positions = new LakePositions(pipe.Name, topic);
     }
 
-    public bool IsFull => _batch is not null && (_batch.Bytes >= _target.FileBytes || _batch.FinishedFiles >= MaxFilesPerCommit);
+    public bool IsFull => _batch is not null && _batch.IsFull(_target.FileBytes);
 
     public bool MayRefuseCommit => false;
 
@@ -130,16 +129,17 @@ internal sealed class LakeSink : ISink
     private void Open()
     {
         // After an outage, a missing folder is a share that is not mounted yet.
-        bool isFirstStart = _pipe.Report.Retries == 0;
-        if (LacksFolder && isFirstStart && !_pipe.IsDryRun) Directory.CreateDirectory(_target.Address.Place);
+        bool mayCreateFolder = _pipe.Report.Retries == 0 && !_pipe.IsDryRun;
+        if (LacksFolder && mayCreateFolder) FileModes.DenyOthers(Directory.CreateDirectory(_target.Address.Place).FullName);
 
         // The files are listed first, because another process may be creating the table right now.
-        bool hasFiles = !LacksFolder && _log.ReadPointer() is null && _store.List("").Any(IsParquet);
+        bool mayBeNew = !LacksFolder && _log.ReadPointer() is null;
+        string? other = mayBeNew ? _store.List("").Select(static entry => entry.Name).FirstOrDefault(IsVacuumed) : null;
         Refresh();
-        if (_table.Version < 0 && hasFiles)
+        if (_table.Version < 0 && other is not null)
         {
-            throw CommandFailedException.Refusal($"{_target.Url} has Parquet files, but is no Delta table.\n"
-                + "Choose an empty folder, because a VACUUM of the new table would delete those files.");
+            throw CommandFailedException.Refusal($"{_target.Url} has \"{other}\", but is no Delta table.\n"
+                + "Choose an empty folder, because a VACUUM of the new table would delete all other files.");
         }
         ScratchFile.Create().Dispose();
         if (_pipe.IsDryRun && _table.Version < 0) _pipe.Report.Say($"Would create the table {_target.Url}.");
@@ -147,7 +147,8 @@ internal sealed class LakeSink : ISink
         throw CommandFailedException.Refusal($"The server of {_target.Url} ignores If-None-Match, so two writers could overwrite each "
             + "other's commits.\nUpgrade the server to a release with conditional writes, or use another store.");
 
-        static bool IsParquet(RemoteEntry entry) => entry.Name.EndsWith(".parquet", StringComparison.Ordinal);
+        // VACUUM deletes each file that the log doesn't name, also in subfolders, unless it is hidden. A new volume has lost+found.
+        static bool IsVacuumed(string name) => name is not (['_' or '.', ..] or "lost+found/");
     }
 
     private void Refresh()

@@ -41,6 +41,9 @@ internal sealed class RecordFile
 
     public LakeType Columns => _file.Root.Type;
 
+    /// <inheritdoc cref="ParquetFile.Chunks"/>
+    public long Chunks => _file.Chunks;
+
     /// <summary>The number of rows that have an <c>_error</c>.</summary>
     public long ErrorCount { get; private set; }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
 using Sluice.Operations.Schemas;
@@ -19,12 +20,16 @@ internal sealed class JsonShredder
     private readonly Dictionary<string, int> _indexes;
     private readonly Column[] _unfilled;
     private readonly bool[] _isFilled;
+    private readonly List<ulong> _keyHashes = [];
     private byte[] _text = [];
 
     /// <param name="source">The type of the values.</param>
     /// <param name="column">A column into which that type has been merged.</param>
     public JsonShredder(LakeType source, Column column)
     {
+        // Another version of the schema may have made the column.
+        if (column.Type.Spelling == Spelling.Json) source = LakeType.JsonText with { Wrapper = source.Wrapper };
+        else if (source.IsEmptyRecord && column is GroupColumn) source = LakeType.Struct() with { Wrapper = source.Wrapper };
         (_source, Column) = (source, column);
         var columns = ((column as GroupColumn)?.Children ?? []).ToDictionary(static child => child.Name);
         _children = [.. source.Children.Select(field => new JsonShredder(field.Type, columns[field.Name]))];
@@ -62,8 +67,12 @@ internal sealed class JsonShredder
         return isComplete;
     }
 
-    private bool IsWrapped(Utf8JsonReader ahead) => ahead.TokenType == JsonTokenType.StartObject
-        && ahead.Read() && ahead.TokenType == JsonTokenType.PropertyName && ahead.ValueTextEquals(_source.Wrapper);
+    private bool IsWrapped(Utf8JsonReader ahead)
+    {
+        if (ahead.TokenType != JsonTokenType.StartObject) return false;
+        ahead.Read();
+        return ahead.TokenType == JsonTokenType.PropertyName && ahead.ValueTextEquals(_source.Wrapper);
+    }
 
     private bool AddValue(ref Utf8JsonReader reader, ReadOnlySpan<byte> json, int repetition)
     {
@@ -114,11 +123,13 @@ internal sealed class JsonShredder
     private bool AddElements(ref Utf8JsonReader reader, ReadOnlySpan<byte> json, int repetition)
     {
         bool isComplete = true, isEmpty = true;
+        _keyHashes.Clear();
         while (reader.Read() && reader.TokenType is not (JsonTokenType.EndArray or JsonTokenType.EndObject))
         {
             if (Column.Place.Meter.Bytes > MaxBytes) throw new FormatException($"\"{Column.Name}\" has too many elements for one row.");
             if (_source.Kind == LakeKind.Map)
             {
+                _keyHashes.Add(XxHash3.HashToUInt64(reader.ValueSpan));
                 _children[0].Add(ref reader, json, repetition);
                 reader.Read();
             }
@@ -126,7 +137,18 @@ internal sealed class JsonShredder
             (repetition, isEmpty) = (Column.Place.Depth + 1, false);
         }
         if (isEmpty) ((GroupColumn)Column).AddEmpty(repetition);
-        return isComplete;
+        return HasKeyTwice() ? throw new FormatException($"\"{Column.Name}\" has a key twice.") : isComplete;
+    }
+
+    /// <summary>Avro's encoding allows that, but one such map makes DuckDB fail on each query of its column.</summary>
+    private bool HasKeyTwice()
+    {
+        _keyHashes.Sort();
+        for (int index = 1; index < _keyHashes.Count; index++)
+        {
+            if (_keyHashes[index] == _keyHashes[index - 1]) return true;
+        }
+        return false;
     }
 
     /// <summary>The result is valid until the next call.</summary>

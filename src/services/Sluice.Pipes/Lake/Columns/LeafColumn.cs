@@ -8,8 +8,8 @@ namespace Sluice.Pipes.Lake.Columns;
 /// <summary>A column without parts. Its statistics cover all row groups that it has written.</summary>
 internal abstract class LeafColumn(Place place) : Column(place)
 {
-    /// <summary>Two levels and a value, or the place of a value's bytes.</summary>
-    private const int EntryBytes = 24;
+    /// <summary>A number, or the length and the place of a value's bytes.</summary>
+    private const int ValueBytes = 20;
 
     private const int MaxQuotedBytes = 100;
 
@@ -39,7 +39,7 @@ internal abstract class LeafColumn(Place place) : Column(place)
         _definitions.Add(definition);
         if (Place.Depth > 0) _repetitions.Add(repetition);
         if (repetition == 0) _rows++;
-        Place.Meter.Bytes += EntryBytes;
+        Place.Meter.Bytes += Place.Depth > 0 ? 2 * sizeof(int) : sizeof(int);
     }
 
     public sealed override JsonNode? Summarize(Func<LeafColumn, JsonNode?> statistic) => statistic(this);
@@ -66,7 +66,11 @@ internal abstract class LeafColumn(Place place) : Column(place)
         (_definitions.Count, _repetitions.Count, _rows) = (0, 0, 0);
     }
 
-    protected void AddPresent(int repetition) => AddAbsent(repetition, Place.Level);
+    protected void AddPresent(int repetition)
+    {
+        AddAbsent(repetition, Place.Level);
+        Place.Meter.Bytes += ValueBytes;
+    }
 
     protected Task WriteAsync<T>(ParquetRowGroupWriter group, DataField stored, ReadOnlyMemory<T> values)
         where T : struct

@@ -50,6 +50,7 @@ internal sealed class NumberColumn<T>(Place place) : LeafColumn(place)
         WidenBounds(_values.Memory.Span);
         if (typeof(T) == typeof(Int128)) await WriteAsync<BigDecimal>(group, stored, _values.Memory.ToArray().Select(Widen).ToArray());
         else await WriteAsync(group, stored, _values.Memory);
+        if (_isUnbounded) ParquetFile.ClearLastBounds(group);
         _values.Count = 0;
     }
 

@@ -1,6 +1,8 @@
 using System.IO.Compression;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Parquet;
+using Parquet.Meta;
 using Parquet.Schema;
 using Sluice.Pipes.Lake.Types;
 
@@ -38,6 +40,19 @@ internal sealed class ParquetFile
     public GroupColumn Root { get; }
 
     public long Rows { get; private set; }
+
+    /// <summary>The number of column chunks so far. The footer describes each, and stays in memory until the file ends.</summary>
+    public long Chunks { get; private set; }
+
+    /// <summary>
+    /// Removes the bounds of the column that a row group has got last. The library makes a first value of NaN both bounds, and readers
+    /// then skip the other rows.
+    /// </summary>
+    public static void ClearLastBounds(ParquetRowGroupWriter group)
+    {
+        ColumnMetaData column = GetMetadata(group).Columns[^1].MetaData!;
+        column.Statistics = new Statistics { NullCount = column.Statistics!.NullCount };
+    }
 
     /// <summary>Takes back what the leaves have got of the current row.</summary>
     public void ClearRow()
@@ -77,10 +92,14 @@ internal sealed class ParquetFile
             Root.Summarize(leaf => chosen.Contains(leaf) ? statistic(leaf) : null) ?? new JsonObject();
     }
 
+    /// <summary>The library has no public way to change statistics.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_owGroup")]
+    private static extern ref RowGroup GetMetadata(ParquetRowGroupWriter group);
+
     private async Task FlushAsync()
     {
         using ParquetRowGroupWriter group = _writer.CreateRowGroup();
         foreach ((LeafColumn leaf, DataField stored) in _leaves.Zip(_stored)) await leaf.FlushAsync(group, stored);
-        (_groupRows, _meter.Bytes) = (0, 0);
+        (_groupRows, _meter.Bytes, Chunks) = (0, 0, Chunks + _leaves.Length);
     }
 }

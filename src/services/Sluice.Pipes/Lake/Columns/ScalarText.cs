@@ -21,6 +21,9 @@ internal static class ScalarText
         bool isInteger = typeof(T) == typeof(int) || typeof(T) == typeof(long);
         if (isInteger && T.TryParse(text, NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo, out T value)) return value;
         if (!T.TryParse(text, NumberStyles.Float, NumberFormatInfo.InvariantInfo, out value)) return null;
+
+        // The NaN of .NET has a sign, and engines that order by bits would put it below all numbers.
+        if (T.IsNaN(value)) return T.Abs(value);
         bool hasOverflowed = T.IsInfinity(value) && !text.EndsWith("Infinity"u8);
         return hasOverflowed ? null : value;
     }
@@ -66,7 +69,8 @@ internal static class ScalarText
     /// <summary>The JSON reader has .NET's only parser of ISO 8601 in UTF-8. It wants quotes, and capital letters.</summary>
     private static DateTimeOffset? ParseTime(ReadOnlySpan<byte> text)
     {
-        if (text.Length > MaxTimeLength || text.ContainsAnyExceptInRange((byte)'+', (byte)'z') || text.Contains((byte)'\\')) return null;
+        bool needsEscapes = text.ContainsAnyExceptInRange((byte)'+', (byte)'z') || text.Contains((byte)'\\');
+        if (text.Length > MaxTimeLength || needsEscapes) return null;
         Span<byte> quoted = stackalloc byte[MaxTimeLength + 16];
         ReadOnlySpan<byte> end = text.Length == DateLength ? "T00:00Z\""u8 : "\""u8;
         quoted[0] = (byte)'"';

@@ -8,11 +8,13 @@ namespace Sluice.Pipes.Lake.Delta;
 internal sealed class DeltaActions(long nowMs)
 {
     /// <summary>The id makes the bytes of each commit unique, so that its writer can recognize it.</summary>
+    /// <remarks>A blind append doesn't fail a concurrent DELETE or MERGE at the isolation level WriteSerializable.</remarks>
     public JsonObject CommitInfo(string pipe) => Wrap("commitInfo", new()
     {
         ["timestamp"] = nowMs,
         ["operation"] = "STREAMING UPDATE",
         ["operationParameters"] = new JsonObject { ["outputMode"] = "Append", ["queryId"] = PipeNames.GroupOf(pipe) },
+        ["isBlindAppend"] = true,
         ["engineInfo"] = "Sluice",
         ["txnId"] = Guid.NewGuid().ToString(),
     });

@@ -11,6 +11,9 @@ internal static class DeltaSchema
     /// <summary>Each level of a schema takes three levels of JSON.</summary>
     private const int MaxDepth = 256;
 
+    /// <summary>Marks a field whose strings, or those of its arrays and maps, are JSON. Such a column holds values of any type.</summary>
+    private const string JsonMark = "sluice.json";
+
     /// <exception cref="NotSupportedException">A column has a constraint, which a writer would have to enforce.</exception>
     public static LakeType Parse(string text) => Read(JsonElement.Parse(text, new JsonDocumentOptions { MaxDepth = MaxDepth }));
 
@@ -37,8 +40,20 @@ internal static class DeltaSchema
         bool hasInvariant = hasMetadata && metadata.TryGetProperty("delta.invariants", out _);
         if (hasInvariant || IsFalse(field, "nullable"))
             throw new NotSupportedException($"Its column \"{name}\" is NOT NULL or has an invariant.");
-        return new LakeField(name, Read(field.GetProperty("type"))) { Metadata = hasMetadata ? metadata.GetRawText() : "{}" };
+        LakeType type = Read(field.GetProperty("type"));
+        if (hasMetadata && metadata.TryGetProperty(JsonMark, out _)) type = SpellAsJson(type);
+        return new LakeField(name, type) { Metadata = hasMetadata ? metadata.GetRawText() : "{}" };
     }
+
+    private static LakeType SpellAsJson(LakeType type) => type switch
+    {
+        { Kind: LakeKind.Array, Children: [var element] } => LakeType.Array(SpellAsJson(element.Type)),
+        { Kind: LakeKind.Map, Children: [var key, var value] } => LakeType.Map(key.Type, SpellAsJson(value.Type)),
+        _ => type.Kind == LakeKind.String ? LakeType.JsonText : type,
+    };
+
+    private static bool IsJson(LakeType type) =>
+        type.Kind is LakeKind.Array or LakeKind.Map ? IsJson(type.Children[^1].Type) : type.Spelling == Spelling.Json;
 
     private static LakeType ReadName(string name)
     {
@@ -63,8 +78,10 @@ internal static class DeltaSchema
         _ => JsonValue.Create(type.Name),
     };
 
-    private static JsonObject WriteField(LakeField field) => new()
+    private static JsonObject WriteField(LakeField field)
     {
-        ["name"] = field.Name, ["type"] = Write(field.Type), ["nullable"] = true, ["metadata"] = JsonNode.Parse(field.Metadata),
-    };
+        JsonNode metadata = JsonNode.Parse(field.Metadata)!;
+        if (IsJson(field.Type)) metadata[JsonMark] = true;
+        return new JsonObject { ["name"] = field.Name, ["type"] = Write(field.Type), ["nullable"] = true, ["metadata"] = metadata };
+    }
 }

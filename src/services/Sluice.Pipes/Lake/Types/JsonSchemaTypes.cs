@@ -69,6 +69,6 @@ internal sealed class JsonSchemaTypes
         }
         return rules.Find(static rule => rule is { AdditionalProperties.AcceptsAll: false, PatternProperties: [] }) is { } map
             ? _nesting.Enter(map, () => LakeType.Map(LakeType.Text, Describe(map.AdditionalProperties!)))
-            : LakeType.JsonText;
+            : LakeType.EmptyRecord;
     }
 }

@@ -11,6 +11,9 @@ internal sealed record LakeType(LakeKind Kind)
     /// <summary>What stands for a type that Delta Lake lacks.</summary>
     public static LakeType JsonText { get; } = new(LakeKind.String) { Spelling = Spelling.Json };
 
+    /// <summary>Stands for a record without fields. Another version of its schema may have some, so a struct holds it too.</summary>
+    public static LakeType EmptyRecord { get; } = JsonText with { IsEmptyRecord = true };
+
     /// <summary>The fields of a struct, the element of an array, or the key and the value of a map.</summary>
     public LakeField[] Children { get; init; } = [];
 
@@ -21,6 +24,8 @@ internal sealed record LakeType(LakeKind Kind)
     public string? ForeignName { get; init; }
 
     public Spelling Spelling { get; init; }
+
+    public bool IsEmptyRecord { get; private init; }
 
     /// <summary>The name of an Avro branch. If an object's first member has this name, the member is the value.</summary>
     public string? Wrapper { get; init; }

@@ -19,6 +19,6 @@ internal sealed class Nesting
         _open.Remove(node);
         _fields += type.Children.Length;
         if (_fields > MaxFields) throw new ColumnConflictException($"The schema has more than {MaxFields} columns, with the nested ones.");
-        return type.Children is [] ? LakeType.JsonText : type;
+        return type.Children is [] ? LakeType.EmptyRecord : type;
     }
 }

@@ -16,6 +16,8 @@ internal static class TypeMerge
 
     private static bool Holds(LakeType column, LakeType value) => (column.Kind, value.Kind) switch
     {
+        _ when column.Spelling == Spelling.Json => true,
+        (LakeKind.Struct, _) when value.IsEmptyRecord => true,
         (LakeKind.Long or LakeKind.Double, LakeKind.Integer) or (LakeKind.Double, LakeKind.Float) => true,
         (LakeKind.Decimal, LakeKind.Decimal) =>
             column.Scale >= value.Scale && column.Precision - column.Scale >= value.Precision - value.Scale,
@@ -26,7 +28,7 @@ internal static class TypeMerge
     {
         if (!fits(table, added))
             throw new ColumnConflictException($"The column \"{path}\" has the type {table}, but the schema has {added} for it.");
-        if (added.Children is []) return table;
+        if (added.Children is [] || added.Kind != table.Kind) return table;
 
         var fields = new OrderedDictionary<string, LakeField>(StringComparer.OrdinalIgnoreCase);
         foreach (LakeField field in table.Children) fields[field.Name] = field;
