@@ -24,6 +24,7 @@ internal sealed class BytesColumn(Place place) : LeafColumn(place)
         _bytes.Add(text);
         _lengths.Add(text.Length);
         Place.Meter.Bytes += text.Length;
+        Place.Meter.LargestPageBytes = Math.Max(Place.Meter.LargestPageBytes, _bytes.Count);
         AddPresent(repetition);
     }
 

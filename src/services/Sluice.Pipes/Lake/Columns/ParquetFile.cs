@@ -11,8 +11,6 @@ namespace Sluice.Pipes.Lake.Columns;
 /// <summary>Writes rows to a Parquet file, and holds only one row group in memory. Its calls block while they write.</summary>
 internal sealed class ParquetFile
 {
-    private const int RowGroupBytes = 32 << 20;
-
     /// <summary>The number of columns for which Delta's own writers keep statistics. More would bloat the log of a wide table.</summary>
     private const int MaxSummarized = 32;
 
@@ -63,7 +61,7 @@ internal sealed class ParquetFile
     public void EndRow()
     {
         (Rows, _groupRows) = (Rows + 1, _groupRows + 1);
-        if (_meter.Bytes >= RowGroupBytes) FlushAsync().GetAwaiter().GetResult();
+        if (_meter.IsRowGroupFull) FlushAsync().GetAwaiter().GetResult();
     }
 
     public void Finish()
@@ -100,6 +98,7 @@ internal sealed class ParquetFile
     {
         using ParquetRowGroupWriter group = _writer.CreateRowGroup();
         foreach ((LeafColumn leaf, DataField stored) in _leaves.Zip(_stored)) await leaf.FlushAsync(group, stored);
-        (_groupRows, _meter.Bytes, Chunks) = (0, 0, Chunks + _leaves.Length);
+        (_groupRows, _meter.Bytes, _meter.LargestPageBytes) = (0, 0, 0);
+        Chunks += _leaves.Length;
     }
 }
