@@ -149,6 +149,53 @@ public sealed class StateAndOffsetsTests : ShopFixture
         Assert.Equal("1 1 2 2 1", await ReadOutputAsync<long>());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_step_that_returns_after_it_has_missed_records_stops_the_start_until_the_gap_is_accepted(bool isRepartitioned)
+    {
+        await SendAsync(A, "x");
+        await RunAsync(CountValues(isRepartitioned));
+        await SendAsync(A, "x");
+        await RunAsync(Ignore);
+        await SendAsync(A, "x");
+
+        string error = await FailAsync(CountValues(isRepartitioned));
+
+        Assert.Matches("""SLU5329.*"counts".*in-0.*options.IncompleteStores.Add\("counts"\);""", error);
+        Settings["Kafka:Streams:shop:IncompleteStores"] = "counts";
+        await RunAsync(CountValues(isRepartitioned));
+        Settings.Clear();
+        await SendAsync(A, "x");
+        await RunAsync(CountValues(isRepartitioned));
+        Assert.Equal("1 2 3", await ReadOutputAsync<long>());
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(false, "counts", "1 2")]
+    [InlineData(true, "counts", "1 2")]
+    [InlineData(true, "totals", "1 1")]
+    public async Task A_step_returns_if_it_has_missed_nothing_or_has_a_new_name(bool isRepartitioned, string name, string expected)
+    {
+        await SendAsync(A, "x");
+        await RunAsync(CountValues(isRepartitioned));
+        if (name != "counts") await SendAsync(A, "missed");
+        await RunAsync(Ignore);
+        await SendAsync(A, "x");
+
+        Settings["Kafka:Streams:shop:RetiredStores"] = "counts";
+        await RunAsync(CountValues(isRepartitioned, name));
+
+        Assert.Equal(expected, await ReadOutputAsync<long>());
+    }
+
+    private static void Ignore(StreamsBuilder streams) => streams.From<string, string>("in").ForEach((_, _) => { });
+
+    private static Action<StreamsBuilder> CountValues(bool isRepartitioned, string name = "counts") => isRepartitioned
+        ? streams => streams.From<string, string>("in").GroupBy("by-value", value => value).Count(name).To("out")
+        : CountAs(name);
+
     private static void CountBoth(StreamsBuilder streams) =>
         streams.From<string, string>("in").Merge(streams.From<string, string>("other")).GroupByKey().Count("counts").To("out");
 

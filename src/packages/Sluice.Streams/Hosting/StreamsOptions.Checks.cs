@@ -11,6 +11,9 @@ public sealed partial class StreamsOptions
     /// </summary>
     public ISet<string> RetiredStores { get; } = new HashSet<string>();
 
+    /// <summary>The stores that go on with their state, although a version without their steps has processed records meanwhile.</summary>
+    public ISet<string> IncompleteStores { get; } = new HashSet<string>();
+
     /// <summary>Lets queries answer from state that may be behind: from standbys, and without contact with the brokers.</summary>
     public bool AllowStaleQueries { get; set; }
 }

@@ -27,6 +27,7 @@ internal static class StreamsSection
         ["AllowStaleQueries"] = static (options, text) => options.AllowStaleQueries = ToFlag(text),
         ["CheckPartitioner"] = static (options, text) => options.CheckPartitioner = ToFlag(text),
         ["RetiredStores"] = static (options, text) => options.RetiredStores.UnionWith(ToList(text)),
+        ["IncompleteStores"] = static (options, text) => options.IncompleteStores.UnionWith(ToList(text)),
         ["ReplicationFactor"] = static (options, text) => options.ReplicationFactor = short.CreateSaturating(ToNumber(text)),
         ["LagDegraded"] = static (options, text) => options.LagDegraded = ToNumber(text),
     };

@@ -14,7 +14,6 @@ internal sealed class InternalTopics(StreamsContext context)
 
     private readonly Topology _topology = context.Topology;
     private readonly IAdminClient _admin = context.Admin;
-    private Dictionary<string, Uuid> _ids = []; // empty until the first success
     private int _deletionsSeen; // in a row
 
     private IEnumerable<string> Names => _topology.RepartitionTopics.Select(static topic => topic.Name)
@@ -42,7 +41,7 @@ internal sealed class InternalTopics(StreamsContext context)
             int has = found.GetValueOrDefault(topic.Name)?.Partitions.Count ?? topic.Partitions;
             if (has != topic.Partitions) throw RuntimeErrors.PartitionsChanged(topic.Name, has, topic.Partitions);
         }
-        if (_ids.Count == 0)
+        if (context.TopicIds.Count == 0)
         {
             ILookup<bool, NewTopic> byExistence = wanted.ToLookup(topic => found.ContainsKey(topic.Name));
             await VerifySettingsAsync([.. byExistence[true]], cancellationToken).ConfigureAwait(false);
@@ -51,7 +50,7 @@ internal sealed class InternalTopics(StreamsContext context)
             if (byExistence.Contains(false)) found = await DescribeAsync(cancellationToken).ConfigureAwait(false);
             if (Names.FirstOrDefault(name => !found.ContainsKey(name)) is { } late)
                 throw RuntimeErrors.TopicMissing(late, "It was just created, and not all brokers know it yet.");
-            _ids = found.ToDictionary(static topic => topic.Key, static topic => topic.Value.Id);
+            context.TopicIds = found.ToDictionary(static topic => topic.Key, static topic => topic.Value.Id);
         }
         context.PartitionCounts = counts;
     }
@@ -75,7 +74,7 @@ internal sealed class InternalTopics(StreamsContext context)
     /// <summary>One answer can come from a broker whose metadata is behind, so only the third in a row is believed.</summary>
     private void ThrowIfDeleted(Dictionary<string, TopicDescription> found)
     {
-        string? deleted = _ids.Keys.FirstOrDefault(name => found.GetValueOrDefault(name)?.Id != _ids[name]);
+        string? deleted = context.TopicIds.FirstOrDefault(topic => found.GetValueOrDefault(topic.Key)?.Id != topic.Value).Key;
         _deletionsSeen = deleted is null ? 0 : _deletionsSeen + 1;
         if (deleted is null) return;
         throw _deletionsSeen < 3 ? RuntimeErrors.TopicMissing(deleted, "It seems to be deleted.") : RuntimeErrors.TopicDeleted(deleted);

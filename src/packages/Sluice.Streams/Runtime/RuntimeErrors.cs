@@ -96,6 +96,16 @@ internal static class RuntimeErrors
             + string.Concat(unused.Select(static store => $"options.RetiredStores.Add(\"{store}\"); "))
             + $"Or add {string.Join(',', unused)} to the setting Kafka:Streams:{application}:RetiredStores. {DescribeReset(application)}");
 
+    public static StreamsFailedException StateHasGap(string application, string[] stores, TopicPartition input) => Fail(
+        ErrorCode.InvalidConfig,
+        "SLU5329",
+        $"The state of {application} in {Quote(stores)} lacks records of {input}, because a version without that step has processed them. "
+            + "To go on with the state as it is, add this to the options in MapStreams, for one deploy: "
+            + string.Concat(stores.Select(static store => $"options.IncompleteStores.Add(\"{store}\"); "))
+            + $"Or add {string.Join(',', stores)} to the setting Kafka:Streams:{application}:IncompleteStores. "
+            + "To let the step begin empty, give it a new name, and add its old store to options.RetiredStores. "
+            + DescribeReset(application));
+
     public static StreamsFailedException RepartitionIsAbandoned(string application, TopicPartitionOffset waiting) => Fail(
         ErrorCode.InvalidConfig,
         "SLU5325",

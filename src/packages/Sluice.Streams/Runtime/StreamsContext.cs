@@ -47,6 +47,9 @@ internal sealed record StreamsContext(
 
     public WatermarkPolls Watermarks => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
 
+    /// <summary>The ids of the inputs and the internal topics. It is empty until they are verified, and then never changes.</summary>
+    public IReadOnlyDictionary<string, Uuid> TopicIds { get; set; } = new Dictionary<string, Uuid>();
+
     /// <summary>The counts of the input and repartition topics. It is empty until they are verified, and only ever replaced.</summary>
     public IReadOnlyDictionary<string, int> PartitionCounts { get; set; } = new Dictionary<string, int>();
 

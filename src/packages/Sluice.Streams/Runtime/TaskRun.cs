@@ -32,6 +32,7 @@ internal sealed class TaskRun
         Check.That(Feeds.Length == start.Offsets.Length);
         Output.Tally.Counts[Counter.OutOfRange] = start.Deleted;
         Watermarks = new TaskWatermarks(context, this, _core, start);
+        StateGaps.MarkRepartitions(context, task.Part, _core.Marks);
         _hasWorked = !start.IsCommitted;
         _offsets = start.Offsets;
         CheckReadMarks();
@@ -107,8 +108,9 @@ internal sealed class TaskRun
         foreach (CommittedStore store in Owner.State.Stores)
         {
             string changelog = store.Partition.Topic;
-            _core.SetMark(changelog, _lastWritten.TryGetValue(changelog, out long last) ? last + 1 : store.Position.Offset);
+            _core.Marks.SetFed(changelog, _lastWritten.TryGetValue(changelog, out long last) ? last + 1 : store.Position.Offset);
         }
+        if (Array.Exists(Feeds, static feed => feed.FindPosition().Offset != feed.Committed)) _core.Marks.OnRecordsPassed();
         Func<string, bool> isReadNow = topic => Array.Exists(Feeds, feed => feed.Id.Topic == topic && feed.FindPosition().Offset > 0);
         return _offsets = Array.ConvertAll(Feeds, feed =>
         {

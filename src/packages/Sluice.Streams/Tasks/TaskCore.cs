@@ -49,9 +49,6 @@ internal sealed partial class TaskCore
 
     public string GetMetadata(TaskInput input) => _task.Marks.Write(input.Time.Ms);
 
-    /// <summary>Adds a number to the metadata. <see cref="TaskMarks.Find"/> reads it.</summary>
-    public void SetMark(string name, long value) => _task.Marks.Get(name).Value = value;
-
     /// <summary>Returns how many units it has completed. The application's exceptions end in <see cref="Failure"/>.</summary>
     /// <exception cref="StateException">A store has failed.</exception>
     public async ValueTask<int> RunAsync(int maxUnits, CancellationToken cancellationToken)

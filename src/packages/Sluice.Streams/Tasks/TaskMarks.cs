@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using Sluice.Base;
 
 namespace Sluice.Streams.Tasks;
 
@@ -9,6 +10,8 @@ namespace Sluice.Streams.Tasks;
 /// <remarks>
 /// The format is big-endian and in Base64. It begins as Java's does: the byte 2, the partition's time (int64), and 0 (int32) for no
 /// entries. Each mark follows with a hash of its name (int32) and its value (int64), because brokers take only 4,096 characters by default.
+/// The marks behind the mark <c>/fed</c> name the internal topics that the task feeds, and those that earlier versions of the topology
+/// fed. Once records have passed without such a topic, its value <c>v</c> becomes <c>-2 - v</c>.
 /// </remarks>
 internal sealed class TaskMarks
 {
@@ -19,12 +22,17 @@ internal sealed class TaskMarks
     private const int HeaderBytes = 1 + sizeof(long) + sizeof(int);
     private const int MarkBytes = sizeof(int) + sizeof(long);
     private const int SequenceId = 0;
+    private const int MaxMarks = ((4_096 / 4 * 3) - HeaderBytes) / MarkBytes;
 
     /// <summary>Names come from topologies, so there are few.</summary>
     private static readonly ConcurrentDictionary<string, int> Hashes = [];
 
+    private static readonly int FedId = Hash("/fed");
+
     private readonly Dictionary<int, Mark> _marks = new() { [SequenceId] = new() };
     private readonly Dictionary<int, (string Step, string Layout)> _layouts = [];
+    private readonly Dictionary<int, long> _fed = [];
+    private readonly Dictionary<int, long> _fedEarlier = [];
     private Mark[] _all = [];
 
     /// <summary>Returns the value of a mark in an offset's metadata, or -1.</summary>
@@ -35,6 +43,9 @@ internal sealed class TaskMarks
         marks.Read(metadata);
         return mark.Value;
     }
+
+    /// <summary>If records have passed while an internal topic was not fed, returns the last value of the topic's mark.</summary>
+    public static long? FindGap(string? metadata, string topic) => Find(metadata, topic) is < -1 and var value ? Flip(value) : null;
 
     public Mark Get(string name)
     {
@@ -50,6 +61,20 @@ internal sealed class TaskMarks
     {
         if (value == -1) _marks.Remove(Hash(name));
         else _marks[Hash(name)] = new Mark { Value = value };
+    }
+
+    /// <summary>Notes that the task feeds an internal topic. <see cref="Find"/> returns the value.</summary>
+    public void SetFed(string topic, long value)
+    {
+        Check.That(value >= 0);
+        _fed[Hash(topic)] = value;
+        _fedEarlier.Remove(Hash(topic));
+    }
+
+    /// <summary>The internal topics that only an earlier version has fed have a gap from now on.</summary>
+    public void OnRecordsPassed()
+    {
+        foreach ((int id, long value) in _fedEarlier) _fedEarlier[id] = Math.Min(value, Flip(value));
     }
 
     /// <summary>Makes <see cref="Read"/> refuse state that a step with this name has written in another layout.</summary>
@@ -83,15 +108,18 @@ internal sealed class TaskMarks
     public string Write(long partitionTime)
     {
         _marks[SequenceId].Value++;
-        Span<byte> bytes = stackalloc byte[HeaderBytes + (_marks.Count * MarkBytes)];
+        List<KeyValuePair<int, long>> all = [.. _marks.Select(static one => KeyValuePair.Create(one.Key, one.Value.Value))];
+        if (_fed.Count + _fedEarlier.Count > 0) all.AddRange([new(FedId, 0), .. _fed]);
+        all.AddRange(_fedEarlier.Take(MaxMarks - all.Count));
+        Span<byte> bytes = stackalloc byte[HeaderBytes + (all.Count * MarkBytes)];
         bytes[0] = Version;
         BinaryPrimitives.WriteInt64BigEndian(bytes[1..], partitionTime);
         BinaryPrimitives.WriteInt32BigEndian(bytes[(1 + sizeof(long))..], 0);
         Span<byte> rest = bytes[HeaderBytes..];
-        foreach ((int id, Mark mark) in _marks)
+        foreach ((int id, long value) in all)
         {
             BinaryPrimitives.WriteInt32BigEndian(rest, id);
-            BinaryPrimitives.WriteInt64BigEndian(rest[sizeof(int)..], mark.Value);
+            BinaryPrimitives.WriteInt64BigEndian(rest[sizeof(int)..], value);
             rest = rest[MarkBytes..];
         }
         return Convert.ToBase64String(bytes);
@@ -106,7 +134,11 @@ internal sealed class TaskMarks
         for (int at = HeaderBytes; at + MarkBytes <= length; at += MarkBytes)
         {
             ReadOnlySpan<byte> entry = bytes.AsSpan(at, MarkBytes);
-            found[BinaryPrimitives.ReadInt32BigEndian(entry)] = BinaryPrimitives.ReadInt64BigEndian(entry[^sizeof(long)..]);
+            (int id, long value) = (BinaryPrimitives.ReadInt32BigEndian(entry), BinaryPrimitives.ReadInt64BigEndian(entry[sizeof(int)..]));
+
+            // A gap in any input counts, and gaps are negative.
+            if (found.ContainsKey(FedId)) _fedEarlier[id] = Math.Min(value, _fedEarlier.GetValueOrDefault(id, value));
+            found[id] = value;
         }
 
         // After a change of the topology, inputs can come from different tasks, or have an old commit. The newest one counts.
@@ -119,6 +151,8 @@ internal sealed class TaskMarks
         }
         return BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(1));
     }
+
+    private static long Flip(long value) => -2 - value;
 
     private static int Hash(string text) =>
         Hashes.GetOrAdd(text, static name => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))));
