@@ -60,6 +60,24 @@ public sealed class QueueStartTests : QueueHost
     }
 
     [Fact]
+    public async Task Jobs_that_are_deleted_while_a_member_is_busy_are_reported()
+    {
+        await PrepareAsync();
+        await SendAsync("first");
+        await using IShareConsumer<string, string> member = Other.CreateShareConsumer<string, string>(new() { GroupId = "g" });
+        member.Subscribe("orders");
+        await using var jobs = member.ConsumeAsync(Token).GetAsyncEnumerator(Token);
+        await jobs.MoveNextAsync();
+        await SendAsync("a", "b", "left");
+
+        await Other.Admin.DeleteRecordsAsync([new("orders", 0, 3)], Token);
+
+        await jobs.MoveNextAsync();
+        Assert.Equal("left", jobs.Current.Value);
+        Assert.Equal(2, Other.Status.MissedOffsets);
+    }
+
+    [Fact]
     public async Task A_group_that_exists_goes_on_where_it_was()
     {
         await PrepareAsync();

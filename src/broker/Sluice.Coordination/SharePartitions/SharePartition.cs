@@ -110,17 +110,20 @@ internal sealed partial class SharePartition
 
     /// <summary>
     /// Gives up the records that the log does not have any more, also those that members hold. Those stay that are to get a dead letter, or
-    /// may still get one.
+    /// may still get one. Returns how many of the offsets were still waiting for a member.
     /// </summary>
-    public void OnLogStart(long offset)
+    public long OnLogStart(long offset)
     {
-        if (offset <= _window.Start) return;
+        if (offset <= _window.Start) return 0;
+        long missed = 0;
         foreach (ref DeliveryRange range in _window.Cut(0, offset - 1))
         {
+            if (range.State == DeliveryState.Available) missed += range.Count;
             if (range.State == DeliveryState.Available || (range.State == DeliveryState.Acquired && !Rules.HasDeadLetters))
                 Settle(ref range, DeliveryState.Archived);
         }
         Compact();
+        return missed;
     }
 
     /// <summary>

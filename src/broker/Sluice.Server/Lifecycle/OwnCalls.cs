@@ -107,6 +107,8 @@ internal static class OwnCalls
         new("tell a follower what compaction has removed", ApiKey.Fetch, "RemovedEndOffset", [Each(ClusterAction, Cluster)]),
         new("tell a follower how old records are", ApiKey.Fetch, "RecordAges", [Each(ClusterAction, Cluster)]),
         new("tell a leader that a follower's disk is full", ApiKey.Fetch, "UsesReserve", [Each(ClusterAction, Cluster)]),
+        new("tell a share group of deleted jobs", ApiKey.ShareFetch, "MissedOffsets LogStartOffset",
+            [Request(Read, Group), Each(Read, Topic)]),
         new("mark a commit as a reset", ApiKey.OffsetCommit, "IsReset", [Request(Read, Group), Each(Read, Topic)])
         {
             AuditedAs = AuditActions.GroupReset,

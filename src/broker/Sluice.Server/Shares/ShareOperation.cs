@@ -163,6 +163,7 @@ internal sealed class ShareOperation(ShareLoop loop, RequestContext context, Sha
             foreach (ShareSessionPartition partition in session.Partitions)
             {
                 if (partition.Error == ErrorCode.None) session.CountActivity(context, partition.Key.TopicId, bytes: 0);
+                if (partition.Host?.TakeMissed() is { Count: > 0 } missed) _response.Include(partition.Key).Missed = missed;
                 if (partition.Error != ErrorCode.None || partition.SentError != ErrorCode.None)
                     partition.SentError = _response.Include(partition.Key).FetchError = partition.Error;
             }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
@@ -29,6 +30,7 @@ internal sealed partial class SharePartitionHost : LaneTimer
     private readonly PartitionLeader? _leadership;
     private readonly ShareLogReader _reader;
     private SharePartition? _state;
+    private MissedOffsets _missed;
     private int _leaderEpoch;
     private int _sessions;
     private long _heldBytes = OwnBytes;
@@ -101,9 +103,22 @@ internal sealed partial class SharePartitionHost : LaneTimer
     public bool HasAvailable()
     {
         if (UseState() is not { } state) return false;
-        state.OnLogStart(_reader.Look(_group.Settings.ReadsCommitted));
+        long logStart = _reader.Look(_group.Settings.ReadsCommitted);
+        if (state.OnLogStart(logStart) is > 0 and var missed)
+        {
+            _missed = new MissedOffsets(_missed.Count + missed, logStart);
+            JobsWereMissed(Loop.Delivery.View.Loggers.Groups, missed, _partition.Name, _group.Id, logStart);
+        }
         if (state.HasChanges && !_hasFailed && Line.SeenEnd > 0) OnChanged();
         return _isStartStored && state.FindAvailable() < _reader.End;
+    }
+
+    /// <summary>Returns the loss of which no member has been told yet.</summary>
+    public MissedOffsets TakeMissed()
+    {
+        MissedOffsets missed = _missed;
+        _missed = default;
+        return missed;
     }
 
     /// <summary>Returns about how many bytes a fetch could get.</summary>
@@ -154,6 +169,11 @@ internal sealed partial class SharePartitionHost : LaneTimer
         OnChanged();
         Line.Wake();
     }
+
+    [LoggerMessage(9626, LogLevel.Warning,
+        "{Count} offsets of {Partition} were deleted before share group {Group} had finished them. The group goes on at offset {LogStart}. "
+        + "Raise the topic's retention, or keep the group's lag smaller.")]
+    private static partial void JobsWereMissed(ILogger log, long count, TopicPartition partition, string group, long logStart);
 
     /// <summary>Returns the state with the group's newest rules, or null if it is not loaded.</summary>
     private SharePartition? UseState()

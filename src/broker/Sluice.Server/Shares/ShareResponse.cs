@@ -91,7 +91,7 @@ internal sealed class ShareResponse(RequestContext context)
                 WriteError(writer, result.AcknowledgeError, result.AcknowledgeMessage);
                 WriteLeader(writer, result, view, ref hints);
                 if (_isFetch) WriteRecords(frame, result);
-                writer.WriteUnsignedVarint(0);
+                result.Missed.WriteTags(writer);
             }
             writer.WriteUnsignedVarint(0);
         }

@@ -19,5 +19,8 @@ internal sealed class ShareResult(PartitionKey key)
 
     public IReadOnlyList<StateBatch> Acquired { get; set; } = [];
 
+    /// <summary>Only the response to a fetch can have any.</summary>
+    public MissedOffsets Missed { get; set; }
+
     public void OnAcknowledged(ErrorCode error, string? message = null) => (AcknowledgeError, AcknowledgeMessage) = (error, message);
 }

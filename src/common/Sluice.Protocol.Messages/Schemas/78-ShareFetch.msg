@@ -43,6 +43,8 @@ response ShareFetch key 78 v1-2 flexible v0+
         FirstOffset    int64
         LastOffset     int64
         DeliveryCount  int16
+      MissedOffsets            int64         tag10480  # only Sluice: retention has deleted so many offsets that the group had not finished
+      LogStartOffset           int64         tag10481  # only Sluice, with MissedOffsets: where the group goes on
   NodeEndpoints             []NodeEndpoint
     NodeId  int32
     Host    string

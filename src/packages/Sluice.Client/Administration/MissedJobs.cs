@@ -5,17 +5,17 @@ using Sluice.Sharing;
 namespace Sluice.Administration;
 
 /// <summary>
-/// Reports the jobs that retention has deleted while a share group had no members. Brokers move the group past such jobs at its next
-/// fetch, and tell nobody. So the first member looks before it joins.
+/// Finds the jobs that retention has deleted while a share group had no members. Apache Kafka moves the group past such jobs at its next
+/// fetch, and tells nobody. So the first member looks before it joins.
 /// </summary>
-internal sealed class MissedJobs(IAdminClient admin, string group, ClientRuntime runtime, ILogger log)
+internal sealed class MissedJobs(IAdminClient admin, string group, TimeProvider time, ILogger log)
 {
     /// <summary>A partition that is offline must not keep the consumer from the others.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    public async Task ReportAsync(IReadOnlyList<string> topics, CancellationToken stop)
+    public async Task FindAsync(IReadOnlyList<string> topics, MissedJobReport report, CancellationToken stop)
     {
-        using var timeout = new CancellationTokenSource(Timeout, runtime.Time);
+        using var timeout = new CancellationTokenSource(Timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
         try
         {
@@ -30,9 +30,7 @@ internal sealed class MissedJobs(IAdminClient admin, string group, ClientRuntime
             {
                 // The group's start can lie before jobs that are finished, so only the lag shows a loss.
                 long missed = unfinished!.Value - (ends[partition] - starts[partition]);
-                if (missed <= 0) continue;
-                runtime.Losses.OnMissed(missed);
-                log.JobsWereMissed(missed, partition, group);
+                if (missed > 0) report.OnFoundBeforeJoining(partition, missed, starts[partition]);
             }
         }
         catch (Exception failure) when (failure is KafkaException or OperationCanceledException && !stop.IsCancellationRequested)

@@ -22,14 +22,14 @@ internal sealed class ShareGroupStart(IAdminClient admin, string group, MissedJo
     public static ShareGroupStart Create(IAdminClient admin, string group, ClientRuntime runtime)
     {
         ILogger log = runtime.CreateLogger("Sluice.Consumer");
-        return new(admin, group, new MissedJobs(admin, group, runtime, log), log);
+        return new(admin, group, new MissedJobs(admin, group, runtime.Time, log), log);
     }
 
-    public async Task<bool> TryArrangeAsync(IReadOnlyList<string> topics, CancellationToken stop)
+    public async Task<bool> TryArrangeAsync(IReadOnlyList<string> topics, MissedJobReport report, CancellationToken stop)
     {
         try
         {
-            return await ArrangeAsync(topics, stop).Stay();
+            return await ArrangeAsync(topics, report, stop).Stay();
         }
         catch (KafkaException failure) when (failure is BrokerUnreachableException or KafkaTimeoutException or { IsRetriable: true })
         {
@@ -38,13 +38,13 @@ internal sealed class ShareGroupStart(IAdminClient admin, string group, MissedJo
         }
     }
 
-    private async Task<bool> ArrangeAsync(IReadOnlyList<string> topics, CancellationToken stop)
+    private async Task<bool> ArrangeAsync(IReadOnlyList<string> topics, MissedJobReport report, CancellationToken stop)
     {
         AdminResult<string, GroupDescription> found = (await admin.DescribeGroupsAsync([group], stop).Stay())[0];
         bool isNew = _isCreating || found.Error?.Code == ErrorCode.GroupIdNotFound;
         if (!isNew && found.Error is { IsRetriable: true }) found.EnsureSuccess();
         if (!isNew && found.Value?.Kind != GroupKind.Share) return true; // The coordinator refuses the consumer, and says why.
-        if (found.Value?.State == GroupState.Empty) await missedJobs.ReportAsync(topics, stop).Stay();
+        if (found.Value?.State == GroupState.Empty) await missedJobs.FindAsync(topics, report, stop).Stay();
 
         ConfigValue? setting = await ReadSettingAsync(stop).Stay();
         if (setting is { Origin: not ConfigOrigin.Default }) return true;

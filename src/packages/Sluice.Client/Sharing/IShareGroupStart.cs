@@ -5,5 +5,5 @@ internal interface IShareGroupStart
 {
     /// <summary>Returns false if the consumer must not subscribe to the topics yet.</summary>
     /// <exception cref="KafkaException">The group would skip jobs, and the consumer may not change that.</exception>
-    Task<bool> TryArrangeAsync(IReadOnlyList<string> topics, CancellationToken stop);
+    Task<bool> TryArrangeAsync(IReadOnlyList<string> topics, MissedJobReport report, CancellationToken stop);
 }

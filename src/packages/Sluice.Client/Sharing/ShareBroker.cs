@@ -205,6 +205,8 @@ internal sealed class ShareBroker
             {
                 if (!asked.Remove((topic.TopicId, result.PartitionIndex), out SharedPartition partition)) continue;
                 bytes += result.Records.Length;
+                if (result.MissedOffsets > 0)
+                    _context.MissedJobs.OnToldByBroker(partition.Name, result.MissedOffsets, result.LogStartOffset);
                 if (result.ErrorCode != 0) OnRefused(partition, (ErrorCode)result.ErrorCode, before.GetValueOrDefault(partition).Count + 1);
                 else if (result.AcquiredRecords.Count > 0) arrived.Add(Acquire(partition, result));
             }

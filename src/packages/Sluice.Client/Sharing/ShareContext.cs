@@ -17,6 +17,7 @@ internal sealed class ShareContext
         Metrics = new ConsumerMetrics(settings, runtime);
         Inbox = new ShareInbox(settings, runtime);
         Results = new AcknowledgeResults(Log, onAcknowledged);
+        MissedJobs = new MissedJobReport(GroupId, runtime.Losses, Log);
     }
 
     public ConsumerSettings Settings { get; }
@@ -30,6 +31,8 @@ internal sealed class ShareContext
     public ShareInbox Inbox { get; }
 
     public AcknowledgeResults Results { get; }
+
+    public MissedJobReport MissedJobs { get; }
 
     /// <summary>Null if the brokers decide where the group starts.</summary>
     public IShareGroupStart? Start { get; init; }

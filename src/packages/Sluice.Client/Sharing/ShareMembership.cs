@@ -107,7 +107,8 @@ internal sealed class ShareMembership : IAsyncDisposable
         if (!ReferenceEquals(subscription, _known))
         {
             await _topics.FindAsync(subscription, closing).Stay();
-            bool maySubscribe = _context.Start is not { } start || await start.TryArrangeAsync([.. subscription.Topics], closing).Stay();
+            bool maySubscribe = _context.Start is not { } start
+                || await start.TryArrangeAsync([.. subscription.Topics], _context.MissedJobs, closing).Stay();
             if (maySubscribe) (_known, _beats) = (subscription, 0);
             else if (_known is null) return StartPause;
             else subscription = _known;

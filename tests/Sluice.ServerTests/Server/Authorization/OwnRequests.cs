@@ -34,6 +34,13 @@ internal static class OwnRequests
             new FetchRequest { ReplicaId = 2, ReadsStore = true, Topics = [new() { TopicId = topic, Partitions = [new()] }] },
         "tell a leader that a follower's disk is full" =>
             new FetchRequest { ReplicaId = 2, Topics = [new() { TopicId = topic, Partitions = [new() { UsesReserve = true }] }] },
+        "tell a share group of deleted jobs" => new ShareFetchRequest
+        {
+            GroupId = "g",
+            MemberId = "AAAAAAAAAAAAAAAAAAAAAg",
+            MaxRecords = 1,
+            Topics = [new() { TopicId = topic, Partitions = [new()] }],
+        },
         "note how many partitions a group knew" =>
             new OffsetCommitRequest { GroupId = "g", Topics = [new() { Name = "t", Partitions = [new()] }] },
         "mark a commit as a reset" =>
@@ -99,6 +106,7 @@ internal static class OwnRequests
         DescribeGroupsRequest => client.Call<DescribeGroupsResponse>(ApiKey.DescribeGroups, 5, request),
         WriteTxnMarkersRequest => client.Call<WriteTxnMarkersResponse>(ApiKey.WriteTxnMarkers, 1, request),
         DescribeLogDirsRequest => client.Call<DescribeLogDirsResponse>(ApiKey.DescribeLogDirs, 4, request),
+        ShareFetchRequest => client.Call<ShareFetchResponse>(ApiKey.ShareFetch, 2, request),
         EnvelopeRequest => client.Call<EnvelopeResponse>(ApiKey.Envelope, 0, request),
         DescribeProducersRequest => client.Call<DescribeProducersResponse>(ApiKey.DescribeProducers, 0, request),
         AlterPartitionRequest => client.Call<AlterPartitionResponse>(ApiKey.AlterPartition, 3, request),

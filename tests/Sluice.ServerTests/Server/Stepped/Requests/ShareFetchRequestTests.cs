@@ -357,6 +357,24 @@ public sealed class ShareFetchRequestTests
         Assert.Equal("6-7#1", member.Fetch());
     }
 
+    [Theory]
+    [InlineData(4, "4-4#1", 2)]
+    [InlineData(5, "", 3)]
+    [InlineData(2, "2-4#1", 0)]
+    public void The_next_member_is_told_once_of_deleted_records_that_nobody_has_got(long logStart, string acquired, long missed)
+    {
+        Member member = Join();
+        Assert.Equal("0-1#1", member.Fetch(new() { MaxRecords = 2, ShareAcquireMode = 1 }));
+
+        _admin.DeleteRecords("t", 0, logStart);
+
+        Assert.Equal((acquired, (missed, missed > 0 ? logStart : 0)), (member.Fetch(), member.Missed));
+        string warning = $"{missed} offsets of t-0 were deleted before share group g had finished them";
+        Assert.Equal(missed > 0, _node.Log.Lines.Any(line => line.Contains(warning, StringComparison.Ordinal)));
+        _admin.Produce("t", 0, Batches.Of("f"));
+        Assert.Equal(("5-5#1", (0L, 0L)), (member.Fetch(), member.Missed));
+    }
+
     [Fact]
     public void A_waiting_member_hears_at_once_that_its_topic_is_deleted()
     {
@@ -494,6 +512,9 @@ public sealed class ShareFetchRequestTests
         /// <summary>The values of all records in the last response.</summary>
         public string Values { get; private set; } = "";
 
+        /// <summary>What the last response with the partition has said about deleted records.</summary>
+        public (long Count, long LogStart) Missed { get; private set; }
+
         public string Fetch(ShareFetchRequest? request = null, int waitMs = 500)
         {
             Send(request ?? new() { MaxRecords = 500 }, waitMs);
@@ -513,6 +534,7 @@ public sealed class ShareFetchRequestTests
             if (response.ErrorCode != 0) return $"{(ErrorCode)response.ErrorCode}";
             if (response.Responses is not [{ Partitions: [var partition] }]) return "";
             if (partition.ErrorCode != 0) return $"{(ErrorCode)partition.ErrorCode}";
+            Missed = (partition.MissedOffsets, partition.LogStartOffset);
             Values = string.Concat(Batches.Read(partition.Records).Select(static record => record.Value));
             return string.Join(' ', partition.AcquiredRecords.Select(one => $"{one.FirstOffset}-{one.LastOffset}#{one.DeliveryCount}"));
         }
