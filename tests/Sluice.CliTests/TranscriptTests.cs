@@ -4,20 +4,27 @@ using Xunit;
 
 namespace Sluice.CliTests;
 
-[Trait("Category", "Slow")]
 public sealed class TranscriptTests
 {
     private static readonly string Folder = Repository.PathOf("tests/Sluice.CliTests/Transcripts");
 
-    public static TheoryData<string> Names() =>
+    public static TheoryData<string> Names(bool areQuick) =>
     [
-        .. Directory.GetFiles(Folder).Select(static path => Path.GetFileNameWithoutExtension(path))
+        .. Directory.GetFiles(Folder).Where(path => File.ReadLines(path).Contains("@ quick") == areQuick)
+            .Select(static path => Path.GetFileNameWithoutExtension(path))
             .Where(static name => name.Contains(ReplayOptions.Filter, StringComparison.Ordinal)).Order(StringComparer.Ordinal),
     ];
 
-    [Theory]
-    [MemberData(nameof(Names))]
-    public void Commands_print_what_was_recorded(string name)
+    [Theory(SkipTestWithoutData = true)]
+    [MemberData(nameof(Names), true)]
+    public void Commands_print_what_was_recorded(string name) => Play(name);
+
+    [Theory(SkipTestWithoutData = true)]
+    [Trait("Category", "Slow")]
+    [MemberData(nameof(Names), false)]
+    public void Commands_that_take_longer_print_what_was_recorded(string name) => Play(name);
+
+    private static void Play(string name)
     {
         string path = Path.Combine(Folder, $"{name}.txt");
         List<Step> steps = Step.ReadAll(path);

@@ -47,7 +47,6 @@ public sealed class AimTests(TerminalTests.OneNode node) : IClassFixture<Termina
     [InlineData("-p 1", "topic create TOPIC-b -c min.compaction.lag.ms=1h --dry-run", "lacks compact")]
     [InlineData("-p 1", "config set --all-brokers log.retention.ms=7 --dry-run", "write 7d")]
     [InlineData("-p 1", "topic alter TOPIC -c cleanup.policy=compact -c cleanup.policy=delete", "only its last value")]
-    [Trait("Category", "Slow")]
     public void What_has_an_effect_but_hardly_the_wanted_one_gets_a_warning(string flags, string line, string warning) =>
         Assert.Contains(warning, Run(line.Replace("TOPIC", Create(flags), StringComparison.Ordinal)).Error, StringComparison.Ordinal);
 
@@ -68,7 +67,6 @@ public sealed class AimTests(TerminalTests.OneNode node) : IClassFixture<Termina
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void A_change_for_all_brokers_names_the_one_that_it_does_not_reach()
     {
         Run("config set --broker 1 log.roll.ms=9d");

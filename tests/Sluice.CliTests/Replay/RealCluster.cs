@@ -3,7 +3,10 @@ using Xunit;
 
 namespace Sluice.CliTests.Replay;
 
-/// <summary>Up to three nodes as processes of their own. Each is a broker and a controller, and all ids are the same each time.</summary>
+/// <summary>
+/// Up to three nodes with real files and ports. Each is a broker and a controller, and all ids are the same each time. They are processes
+/// of their own, unless a <see cref="NodeInTest"/> can do the same.
+/// </summary>
 internal sealed class RealCluster : IDisposable
 {
     private const string ClusterId = "c2x1aWNlLXRyYW5zY3JpcA";
@@ -19,6 +22,7 @@ internal sealed class RealCluster : IDisposable
     private readonly List<(string Name, string Value)> _variables = [];
     private readonly ProcessCluster _cluster;
     private readonly KafkaClient _client;
+    private readonly NodeInTest? _nodeInTest;
 
     /// <param name="nodes">How many nodes there are.</param>
     /// <param name="settings">More settings for all nodes, in which <c>$ID</c> is the id.</param>
@@ -42,7 +46,8 @@ internal sealed class RealCluster : IDisposable
         try
         {
             foreach (NodeProcess node in _cluster.Nodes) Format(node, settings);
-            foreach (NodeProcess node in _cluster.Nodes) node.Start();
+            if (nodes > 0 && !NeedsProcesses(nodes, settings)) _nodeInTest = new NodeInTest(_cluster.Nodes[0].SettingsFile);
+            else foreach (NodeProcess node in _cluster.Nodes) node.Start();
             WaitUntilAllKnowEachOther();
         }
         catch
@@ -60,7 +65,8 @@ internal sealed class RealCluster : IDisposable
     /// <summary>The flags of a friendly command for this cluster. Without the settings, it would give up after five seconds.</summary>
     public string Flags => $"-b {Broker} -X default.api.timeout.ms=600000 -X socket.connection.setup.timeout.ms=600000";
 
-    private IEnumerable<int> Running => _cluster.Nodes.Where(static node => node.IsRunning).Select(static node => node.Id);
+    private IEnumerable<int> Running =>
+        _cluster.Nodes.Where(node => node.IsRunning || _nodeInTest is not null).Select(static node => node.Id);
 
     /// <summary>Creates a current context with <see cref="Flags"/>, and returns the variable that leads to it.</summary>
     public (string Name, string Value) CreateContext()
@@ -82,7 +88,7 @@ internal sealed class RealCluster : IDisposable
     /// <summary>Waits until each running broker has heard of all that the controller has accepted so far.</summary>
     public void WaitForMetadata()
     {
-        _cluster.ThrowIfFailed();
+        ThrowIfFailed();
         if (!Running.Any()) return;
         long end = _client.Admin.DescribeMetadataQuorumAsync().GetAwaiter().GetResult().HighWatermark;
 
@@ -111,8 +117,19 @@ internal sealed class RealCluster : IDisposable
     public void Dispose()
     {
         _client.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        _nodeInTest?.Dispose();
         _cluster.Dispose();
         _directory.Dispose();
+    }
+
+    /// <summary>The last nodes of a quorum can't stop in order, so several nodes must be processes, which can be killed.</summary>
+    private static bool NeedsProcesses(int nodes, IEnumerable<string> settings) =>
+        nodes > 1 || ReplayOptions.WantsProcesses || settings.Any(static one => one.StartsWith("sluice.http.", StringComparison.Ordinal));
+
+    private void ThrowIfFailed()
+    {
+        _nodeInTest?.ThrowIfFailed();
+        _cluster.ThrowIfFailed();
     }
 
     /// <summary>The tool runs in this process, to save time.</summary>
@@ -132,12 +149,12 @@ internal sealed class RealCluster : IDisposable
     private void WaitUntilAllKnowEachOther()
     {
         foreach (int id in Running) Assert.True(Until.Holds(() => KnowsAllAsync(_cluster.Nodes[id - 1]).GetAwaiter().GetResult()));
-        _cluster.ThrowIfFailed();
+        ThrowIfFailed();
     }
 
     private async Task<bool> KnowsAllAsync(NodeProcess node)
     {
-        _cluster.ThrowIfFailed();
+        ThrowIfFailed();
         await using var kafka = new KafkaClient(new ClientConfig { BootstrapServers = node.Bootstrap, DefaultApiTimeoutMs = 3000 });
         try
         {

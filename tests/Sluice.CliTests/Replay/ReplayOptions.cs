@@ -11,6 +11,9 @@ internal static class ReplayOptions
 
     public static bool UsesApacheBrokers { get; } = Environment.GetEnvironmentVariable("SLUICE_BROKER") == "apache";
 
+    /// <summary>True if the tests are to check another program than the code in their own process.</summary>
+    public static bool WantsProcesses { get; } = Tools == "program" || Program != SluiceProgram.Path || UsesApacheBrokers;
+
     /// <summary>Somebody who works on a single transcript should not wait for ten minutes.</summary>
     public static TimeSpan Patience { get; } = Filter.Length > 0 ? TimeSpan.FromSeconds(90) : SluiceProgram.Patience;
 }

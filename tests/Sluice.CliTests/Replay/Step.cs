@@ -17,7 +17,7 @@ internal sealed record Step(int Number, List<string> Lines)
         var steps = new List<Step>();
         foreach ((int index, string line) in File.ReadLines(path).Index())
         {
-            if (line is ['<' or '>' or '?' or '~' or '!', ..]) steps[^1].Lines.Add(line);
+            if (line is ['<' or '>' or '*' or '?' or '~' or '!', ..]) steps[^1].Lines.Add(line);
             else steps.Add(new Step(index + 1, [line]));
         }
         return steps;
@@ -26,10 +26,12 @@ internal sealed record Step(int Number, List<string> Lines)
     /// <summary>Returns the texts of the lines that begin with a sign.</summary>
     public IEnumerable<string> Below(char sign) => Lines.Skip(1).Where(line => line[0] == sign).Select(TextOf);
 
-    public void Record(string output, int exitCode)
+    public void Record(string output, string error, int exitCode)
     {
-        Lines.RemoveAll(static line => line[0] == '>');
-        Lines.AddRange([.. Escapes.ToLines(output).Select(static line => $"> {line}".TrimEnd(' ')), $"? {exitCode}"]);
+        Lines.RemoveAll(static line => line[0] is '>' or '*');
+        Lines.AddRange([.. Mark('>', output), .. Mark('*', error), $"? {exitCode}"]);
+
+        static IEnumerable<string> Mark(char sign, string text) => Escapes.ToLines(text).Select(line => $"{sign} {line}".TrimEnd(' '));
     }
 
     private static string TextOf(string line) => line[Math.Min(2, line.Length)..];

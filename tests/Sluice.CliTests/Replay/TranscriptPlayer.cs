@@ -7,7 +7,7 @@ using Xunit;
 namespace Sluice.CliTests.Replay;
 
 /// <summary>Runs the steps of a transcript on a cluster, and collects what differs from the recorded results.</summary>
-internal sealed class TranscriptPlayer(RealCluster cluster)
+internal sealed partial class TranscriptPlayer(RealCluster cluster)
 {
     private readonly List<RunningCommand> _background = [];
     private readonly List<Regex> _masks = [];
@@ -17,6 +17,7 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
     };
 
     private bool _isNextSorted;
+    private bool _comparesErrors;
     private Regex? _keeping;
     private string _kept = "";
 
@@ -41,6 +42,12 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
         _background.Clear();
     }
 
+    /// <summary>Commands go on without a read that takes ten seconds, which happens on a machine that stalls.</summary>
+    [GeneratedRegex(@"^warning: The checks [^.]* are left out\..*\n", RegexOptions.Multiline)]
+    private static partial Regex WarningOfStall();
+
+    private string Mask(string text) => _masks.Aggregate(text, static (text, mask) => mask.Replace(text, "*"));
+
     private void Obey(Step step)
     {
         switch (step.Text.Split(' ', 2))
@@ -53,11 +60,12 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
             case ["open" or "hang", _]: RawTransaction.BeginAsync(cluster.Broker, step.Text.Split(' ')).GetAwaiter().GetResult(); break;
             case ["join" or "leave", _]: RawMember.ObeyAsync(cluster.Broker, step.Text.Split(' ')).GetAwaiter().GetResult(); break;
             case ["unmask"]: _masks.Clear(); break;
+            case ["errors"]: _comparesErrors = true; break;
             case ["sorted"]: _isNextSorted = true; break;
             case ["shutdown", string id]: cluster.ShutDown(int.Parse(id, CultureInfo.InvariantCulture)); break;
             case ["start", string id]: cluster.Start(int.Parse(id, CultureInfo.InvariantCulture)); break;
             case ["stop"]: StopBackground(); break;
-            case ["nodes" or "set", _]: break;
+            case ["nodes" or "set", _] or ["quick"]: break;
             default: Assert.Fail($"Line {step.Number} has an unknown directive."); break;
         }
     }
@@ -92,8 +100,10 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
             : ReplayOptions.Tools == "program" ? RunProcess(ReplayOptions.Program, step)
             : Start(step).Wait();
         if (_keeping?.Match(result.Out) is { Success: true } found) _kept = found.Value;
-        string output = _masks.Aggregate(result.Out, static (text, mask) => mask.Replace(text, "*"));
-        if (isRecording) step.Record(cluster.Abbreviate(output), result.ExitCode);
+        string output = Mask(result.Out);
+        string error = _comparesErrors && !isKafkaTool ? Mask(WarningOfStall().Replace(result.Error, "")) : "";
+        if (isRecording) step.Record(cluster.Abbreviate(output), cluster.Abbreviate(error), result.ExitCode);
+        Check(step, cluster.Expand(Escapes.FromLines(step.Below('*'))), error, error: "");
         string recorded = cluster.Expand(Escapes.FromLines(step.Below('>')));
         Check(step, $"{recorded}\nexit code {step.Below('?').SingleOrDefault()}", $"{output}\nexit code {result.ExitCode}", result.Error);
         if (usesApache && step.Kind == '=')
