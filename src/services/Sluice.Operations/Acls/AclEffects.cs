@@ -12,7 +12,8 @@ internal static class AclEffects
     {
         foreach (Acl acl in granted.Where(IsCheckable).Take(MaxChecked))
         {
-            if (await AclVerdict.FindAsync(context.Admin, acl) is not { IsAllowed: false, Deciding: [var denial, ..] }) continue;
+            AclVerdict verdict = await AclVerdict.FindAsync(context.Admin, acl, context.Stop);
+            if (verdict is not { IsAllowed: false, Deciding: [var denial, ..] }) continue;
             context.Warn($"{Describe(acl)} stays denied by another ACL: {Describe(denial)}.\n'sluice acl revoke --deny' deletes that.");
         }
     }
@@ -21,7 +22,7 @@ internal static class AclEffects
     {
         foreach (Acl acl in revoked.Where(IsCheckable).Take(MaxChecked))
         {
-            AclVerdict verdict = await AclVerdict.FindAsync(context.Admin, acl);
+            AclVerdict verdict = await AclVerdict.FindAsync(context.Admin, acl, context.Stop);
             if (!verdict.IsAllowed || verdict.Deciding.Except(revoked).ToArray() is not [var other, ..]) continue;
             context.Warn($"{Describe(acl)} stays allowed by another ACL: {Describe(other)}.\nRevoke that too, or use 'sluice acl deny'.");
         }
