@@ -1,8 +1,9 @@
 using Sluice.Cli.Containers.Images;
+using Sluice.OperationsTests.Deployment;
 using Xunit;
 using static Sluice.OperationsTests.Deployment.FakeContainer;
 
-namespace Sluice.OperationsTests.Deployment;
+namespace Sluice.CliTests.Containers;
 
 /// <summary>Where the image keeps the data.</summary>
 public sealed class ImageDataTests

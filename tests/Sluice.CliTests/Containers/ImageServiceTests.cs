@@ -1,7 +1,8 @@
 using Sluice.Cli.Containers.Images;
+using Sluice.OperationsTests.Deployment;
 using Xunit;
 
-namespace Sluice.OperationsTests.Deployment;
+namespace Sluice.CliTests.Containers;
 
 /// <summary>Which service of a compose file has got the image.</summary>
 public sealed class ImageServiceTests

@@ -1,9 +1,10 @@
 using Sluice.Cli.Containers.Images;
+using Sluice.OperationsTests.Deployment;
 using Sluice.Security.Sasl;
 using Xunit;
 using static Sluice.OperationsTests.Deployment.FakeContainer;
 
-namespace Sluice.OperationsTests.Deployment;
+namespace Sluice.CliTests.Containers;
 
 /// <summary>Users, key stores, and what keeps the image from starting with an open port.</summary>
 public sealed class ImageSecurityTests

@@ -1,11 +1,12 @@
 using Sluice.Cli.Commands.Containers;
 using Sluice.Cli.Containers.Images;
 using Sluice.Cli.KafkaTools.Nodes;
+using Sluice.OperationsTests.Deployment;
 using Sluice.Server.Settings;
 using Xunit;
 using static Sluice.OperationsTests.Deployment.FakeContainer;
 
-namespace Sluice.OperationsTests.Deployment;
+namespace Sluice.CliTests.Containers;
 
 /// <summary>How the variables and files of the common images become settings.</summary>
 public sealed class ImageVariablesTests
