@@ -119,6 +119,7 @@ public sealed class DoctorTests
     [Theory]
     [InlineData(123, true, "takes 0.12 ms, so a producer that awaits each record gets at most 8,100 a second.", false)]
     [InlineData(0, true, "takes 0.001 ms", false)]
+    [InlineData(5_000, true, "at most 200 a second.", true)]
     [InlineData(12_500, true, "at most 80 a second.", true)]
     [InlineData(12_500, false, "The broker doesn't flush before it acknowledges.", false)]
     public void Only_a_slow_flush_that_producers_wait_for_gets_advice(int micros, bool isBeforeAck, string message, bool hasAdvice)
@@ -134,6 +135,12 @@ public sealed class DoctorTests
         Finding finding = FlushFindings.Judge(1, new FlushTiming("/data", Median: null) { Failure = "No space" });
         Assert.Equal((Verdict.Warning, "No flush could be timed on /data of broker 1. No space."), (finding.Verdict, finding.Message));
     }
+
+    [Theory]
+    [InlineData(ErrorCode.ClusterAuthorizationFailed, ""), InlineData(ErrorCode.UnsupportedVersion, "Ok Not checked. No.")]
+    public void A_broker_that_times_no_flush_is_no_problem(ErrorCode code, string said) => Assert.Equal(
+        said,
+        string.Concat(FlushFindings.Judge(new(1, null, new(code, "SLU1", "No."))).Select(static one => $"{one.Verdict} {one.Message}")));
 
     private static MetadataQuorum CreateQuorum(params DateTimeOffset?[] caughtUp) =>
         new(1, 1, 0, [.. caughtUp.Select(static (time, i) => new QuorumNode(i + 1, default, 0) { LastCaughtUp = time })], []);

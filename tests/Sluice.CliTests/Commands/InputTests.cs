@@ -1,6 +1,7 @@
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Operations.Reporting;
+using Sluice.Operations.Resetting;
 using Sluice.Operations.Topics;
 using Xunit;
 
@@ -65,8 +66,25 @@ public sealed class InputTests
     [InlineData("cleanup.policy", "compact,delete", "compact", false)]
     [InlineData("remote.storage.enable", "true", "false", true)]
     [InlineData("segment.ms", "1000", "1", false)]
+    [InlineData("sluice.retention.from.arrival", "true", "false", true)]
+    [InlineData("sluice.retention.from.arrival", "false", null, false)]
+    [InlineData("sluice.retention.from.arrival", null, "true", false)]
     public void Only_tighter_retention_may_delete_records(string name, string before, string? after, bool expected) =>
         Assert.Equal(expected, RetentionRisk.MayDeleteRecords(name, before, after));
+
+    [Theory]
+    [InlineData(2010_00_00, 2100_00_00)]
+    [InlineData(1_200_000_000, int.MaxValue)]
+    [InlineData(1_200_000_000_000, 4_000_000_000_000)]
+    [InlineData(1_200_000_000_000_000, 4_000_000_000_000_000)]
+    [InlineData(1_200_000_000_000_000_000, 4_000_000_000_000_000_000)]
+    public void Only_offsets_between_these_bounds_look_like_times(long low, long high) =>
+        Assert.Equal([false, true, true, false], Array.ConvertAll([low, low + 1, high - 1, high], Overshoot.LooksLikeTime));
+
+    [Theory]
+    [InlineData(61, true, true), InlineData(60, true, false), InlineData(61, false, false)]
+    public void A_time_is_in_the_future_if_no_clock_explains_it_and_no_record_has_it(int seconds, bool meansAllEnds, bool isExplained) =>
+        Assert.Equal(isExplained, Overshoot.Explain(Now.AddSeconds(seconds), Now, meansAllEnds) is not null);
 
     private static Position Parse(string text) => Position.Parse("--to", text, Now);
 }

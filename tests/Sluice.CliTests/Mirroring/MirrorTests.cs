@@ -29,7 +29,6 @@ public sealed class MirrorTests : MirrorPair
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task A_position_in_an_added_partition_replaces_the_start_that_the_target_has_given_the_group()
     {
         await WriteAsync(Old, "abc");

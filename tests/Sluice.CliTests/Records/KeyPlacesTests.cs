@@ -17,8 +17,7 @@ public sealed class KeyPlacesTests
     private static readonly byte[] Unseen = "unseen"u8.ToArray();
 
     /// <summary>A partition that neither partitioner chooses for <see cref="Disputed"/>.</summary>
-    private static int Stray =>
-        Enumerable.Range(0, Partitions).First(static one => one != OfJava(Disputed) && one != OfLibrdkafka(Disputed));
+    private static int Stray => OfNeither(Disputed);
 
     [Theory]
     [InlineData(true), InlineData(false)]
@@ -102,6 +101,57 @@ public sealed class KeyPlacesTests
             Assert.Contains("--keep-partitions", places.FindObstacleToKeeping(key, (OfJava(key) + 1) % Partitions));
         });
     }
+
+    [Theory]
+    [InlineData(4, 0, false), InlineData(5, 0, true), InlineData(8, 2, false), InlineData(9, 2, true)]
+    public void A_topic_is_of_librdkafka_if_five_keys_show_it_and_strays_are_rare(int ofLibrdkafka, int strays, bool isOfLibrdkafka)
+    {
+        KeyPlaces places = FillWithDisputed(0, ofLibrdkafka, strays, isCompacted: true);
+        places.IsComplete = true;
+
+        Assert.Equal(isOfLibrdkafka, places.FindObstacleToHashing(Unseen, null) is not null);
+        Assert.Equal(isOfLibrdkafka, places.FindObstacleToKeeping(Unseen, (OfLibrdkafka(Unseen) + 1) % Partitions) is not null);
+        Assert.Null(places.FindObstacleToKeeping(Unseen, OfLibrdkafka(Unseen)));
+    }
+
+    [Theory]
+    [InlineData(4, 0, 0, true, false), InlineData(5, 0, 0, true, true), InlineData(5, 0, 0, false, false), InlineData(5, 1, 1, true, false)]
+    public void A_new_key_must_follow_Java_only_in_a_table_that_has_five_keys_and_all_of_them_there(
+        int ofJava, int ofLibrdkafka, int strays, bool isCompacted, bool stops) => Assert.Equal(
+        stops,
+        FillWithDisputed(ofJava, ofLibrdkafka, strays, isCompacted)
+            .FindObstacleToKeeping(Unseen, (OfJava(Unseen) + 1) % Partitions) is not null);
+
+    [Theory]
+    [InlineData(0, false), InlineData(0, true), InlineData(Partitions - 1, true)]
+    public void A_refusal_names_the_partition_in_which_the_key_has_stayed(int partition, bool wasRemovedElsewhere)
+    {
+        var places = new KeyPlaces(Partitions, isCompacted: true);
+        places.Add(Disputed, wasRemovedElsewhere ? partition : 3, isTombstone: false);
+        places.Add(Disputed, wasRemovedElsewhere ? 3 : partition, isTombstone: false);
+        places.Add(Disputed, 4, isTombstone: true);
+        if (wasRemovedElsewhere) places.Add(Disputed, 3, isTombstone: true);
+
+        Assert.StartsWith(
+            $"Its key is in partition {partition} of the topic, and would now be in partition 2 too.",
+            places.FindObstacleToKeeping(Disputed, 2));
+        Assert.Null(places.FindObstacleToKeeping(Disputed, partition));
+    }
+
+    private static KeyPlaces FillWithDisputed(int ofJava, int ofLibrdkafka, int strays, bool isCompacted)
+    {
+        var places = new KeyPlaces(Partitions, isCompacted);
+        Func<byte[], int>[] choices =
+        [
+            .. Enumerable.Repeat(OfJava, ofJava), .. Enumerable.Repeat(OfLibrdkafka, ofLibrdkafka), .. Enumerable.Repeat(OfNeither, strays),
+        ];
+        foreach ((byte[] key, Func<byte[], int> choose) in Keys.Where(static key => OfJava(key) != OfLibrdkafka(key)).Zip(choices))
+            places.Add(key, choose(key), isTombstone: false);
+        return places;
+    }
+
+    private static int OfNeither(byte[] key) =>
+        Enumerable.Range(0, Partitions).First(one => one != OfJava(key) && one != OfLibrdkafka(key));
 
     private static int OfJava(byte[] key) => Partitioner.Murmur2Random.FindPartition(key, Partitions)!.Value;
 

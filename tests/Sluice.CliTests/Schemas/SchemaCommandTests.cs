@@ -10,7 +10,6 @@ public sealed class SchemaCommandTests(SchemaCluster sluice) : IClassFixture<Sch
     private const string Cup = """{"type":"record","name":"Cup","fields":[{"name":"size","type":"int"}]}""";
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void A_subject_is_checked_changed_compared_and_deleted()
     {
         string renamed = Cup.Replace("size", "volume", StringComparison.Ordinal);

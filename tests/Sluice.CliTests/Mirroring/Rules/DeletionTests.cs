@@ -1,4 +1,5 @@
 using Sluice.Mirroring;
+using Sluice.Operations.Fetching;
 using Sluice.Operations.Reporting;
 using Sluice.Protocol.Records;
 using Xunit;
@@ -62,7 +63,7 @@ public sealed class DeletionTests
     }
 
     [Theory]
-    [InlineData(10, false), InlineData(2000, true)]
+    [InlineData(10, false), InlineData(1000, true)]
     public void A_gap_needs_no_comparison_while_the_source_still_has_all_newer_tombstones(int awaySeconds, bool isUnchecked)
     {
         MirroredPartition log = _mirror.Log;
@@ -74,17 +75,66 @@ public sealed class DeletionTests
         Assert.Equal(isUnchecked, log.State.HasUncheckedGap);
     }
 
+    /// <summary>In a map, + marks the sync behind records that somebody else has written to the target.</summary>
     [Theory]
-    [InlineData("abcdefgh", false), InlineData(".bcdefgh", true), InlineData("abc.efgh", true), InlineData("abcdefg.", true)]
-    public async Task More_keys_than_fit_into_memory_are_compared_in_parts(string source, bool stops)
+    [InlineData("........", "abcdefgh", "0:0 =8:8", "8 keys that the source has deleted, at the offsets 0, 1, 2, 3, 4 and others.")]
+    [InlineData(".....", "abcde", "0:0 =5:5", "5 keys that the source has deleted, at the offsets 0, 1, 2, 3, 4.")]
+    [InlineData("..", "aA", "0:0 =2:2", null)]
+    [InlineData("..", "_b", "0:0 =2:2", "1 key that the source has deleted, at the offsets 1.")]
+    [InlineData("..", "xab", "0:1 =2:3", "2 keys that the source has deleted, at the offsets 1, 2.")]
+    [InlineData("_..", "xxabc", "0:2 =3:5", "2 keys that the source has deleted, at the offsets 3, 4.")]
+    [InlineData("...", "abxac", "0:0 =2:2 +2:4 =3:5", "2 keys that the source has deleted, at the offsets 1, 4.")]
+    [InlineData("a.", "abz", "0:0 =2:2", "1 key that the source has deleted, at the offsets 1.")]
+    public async Task Only_copies_of_records_that_retention_has_left_count(string source, string target, string map, string? text)
     {
-        (_mirror.Source.Log, _mirror.Target.Log) = (Build(source), Build("abcdefgh"));
-        _mirror.Log.State = new(PlayedMirror.Parse("0:0 =8:8"), null, null);
-        await _mirror.RefreshAsync();
+        string? message = (await CheckAsync(source, target, map))?.Message;
 
-        Exception? failure = await Record.ExceptionAsync(new DeletionCheck(_mirror.Context, _mirror.Log) { MaxKeys = 2 }.RunAsync);
+        Assert.Equal(text, message?["The target still has ".Length..message.IndexOf(" Compaction", StringComparison.Ordinal)]);
+        Assert.Equal(text is not null, _mirror.Log.State!.HasUncheckedGap);
+        if (text is not null) Assert.Contains($"--from {text.Split("offsets ")[1][0]} ", message, StringComparison.Ordinal);
+    }
 
-        Assert.Equal(stops ? typeof(CommandFailedException) : null, failure?.GetType());
+    [Fact]
+    public async Task No_key_is_lost_between_the_parts_of_a_comparison()
+    {
+        const string Keys = "abcdefghijklmnop";
+        for (int gone = 0; gone < Keys.Length; gone++)
+        {
+            Exception? failure = await CheckAsync(Keys.Replace(Keys[gone], '.'), Keys, "0:0 =16:16", maxKeys: 2);
+
+            Assert.Contains($"1 key that the source has deleted, at the offsets {gone}.", failure?.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Theory]
+    [InlineData("abcd", 4, 1), InlineData("abcd", 3, 2)]
+    public async Task The_target_is_read_once_if_its_keys_fit_into_memory(string keys, int maxKeys, int leastPasses)
+    {
+        Assert.Null(await CheckAsync(keys, keys, "0:0 =4:4", maxKeys));
+
+        Assert.Equal(leastPasses, Math.Min(2, _mirror.Target.Fetches.Count(static one => one.FetchOffset == 0)));
+    }
+
+    [Fact]
+    public async Task A_value_that_compaction_has_replaced_during_the_comparison_is_no_deletion()
+    {
+        _mirror.Source.OnFetched = _ => _mirror.Source.Log = Build("a.b");
+
+        Assert.Null(await CheckAsync("a.", "ab", "0:0 =2:2"));
+        Assert.Equal([0, 2], _mirror.Source.Fetches.Select(static one => one.FetchOffset));
+    }
+
+    [Theory]
+    [InlineData("a", "ab"), InlineData("ab", "a")]
+    public async Task A_side_that_does_not_show_all_that_was_copied_is_compared_later(string source, string target) =>
+        Assert.IsType<ClusterChangedException>(await CheckAsync(source, target, "0:0 =2:2"));
+
+    private async Task<Exception?> CheckAsync(string source, string target, string map, int maxKeys = 100)
+    {
+        (_mirror.Source.Log, _mirror.Target.Log) = (Build(source), Build(target));
+        _mirror.Log.State = new(PlayedMirror.Parse(map), null, null) { HasUncheckedGap = true };
+        await Task.WhenAll(_mirror.Source.RefreshAsync(), _mirror.Target.RefreshAsync());
+        return await Record.ExceptionAsync(new DeletionCheck(_mirror.Context, _mirror.Log) { MaxKeys = maxKeys }.RunAsync);
     }
 
     private static TextLog Build(string text)

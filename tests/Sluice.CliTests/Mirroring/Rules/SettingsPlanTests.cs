@@ -125,6 +125,21 @@ public sealed class SettingsPlanTests
     public void Every_documented_topic_setting_has_a_row_of_its_own() => Assert.DoesNotContain(
         SettingNames.ListDocumented(SettingScope.Topic), static setting => MirrorTable.FindSetting(setting.Name).Names == "*");
 
+    /// <summary>The source keeps records for 100 ms by their timestamps. A timestamp of -1 is none.</summary>
+    [Theory]
+    [InlineData("retention.ms=10", 10, false), InlineData("retention.ms=10", 11, true), InlineData("retention.ms=10", 100, true)]
+    [InlineData("retention.ms=10", 101, false), InlineData("retention.ms=100", 100, false)]
+    [InlineData("retention.ms=10 sluice.retention.from.arrival=true", 50, false)]
+    [InlineData("retention.ms=10 message.timestamp.type=LogAppendTime", 50, false)]
+    public void A_record_expires_early_only_at_an_age_at_which_the_source_keeps_it(string target, long ageMs, bool stops)
+    {
+        EarlyExpiry? expiry = EarlyExpiry.Find(Parse("cleanup.policy=delete retention.ms=100"), Parse($"cleanup.policy=delete {target}"));
+
+        expiry?.Check(7, largestTimestampMs: -1, nowMs: ageMs);
+        Assert.All([0L, 5000L], time => Assert.Equal(stops, Record.Exception(() => expiry?.Check(7, time, time + ageMs)) is not null));
+        Assert.Equal(target == "retention.ms=10", expiry is not null);
+    }
+
     private static string Show(SettingsPlan plan) => string.Join(' ', plan.Changes.Select(static one => $"{one.Name}={one.Value}"));
 
     private static TopicSettings Parse(string text) => new(
