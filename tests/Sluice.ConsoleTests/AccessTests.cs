@@ -7,7 +7,6 @@ namespace Sluice.ConsoleTests;
 public sealed class AccessTests
 {
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Acls_are_added_checked_and_removed_one_by_one()
     {
         await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.User("admin", "secret").UseAuthorizer = true);

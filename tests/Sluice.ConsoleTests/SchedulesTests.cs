@@ -12,7 +12,6 @@ public sealed class SchedulesTests
     private static readonly object SetTarget = new { name = "sluice.schedule.target", value = "orders" };
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task A_topic_gets_a_target_and_its_pending_records_are_paged_and_cancelled()
     {
         await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders").Topic("later"));
@@ -72,6 +71,24 @@ public sealed class SchedulesTests
         Assert.Equal(["in 0", "in 2"], ReadValues(page));
         Assert.StartsWith("The pending records of partition 1 are left out.", (string?)Assert.Single(page["leftOut"]!.AsArray()));
         Assert.True((bool)page["isCountPartial"]!);
+    }
+
+    [Fact]
+    public async Task A_page_begins_behind_any_record_and_shows_only_the_beginning_of_a_long_value()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders").Topic("later"));
+        await ScheduleAsync(console, new { text = "ann" }, "tea");
+        await ScheduleAsync(console, new { text = "bob" }, new string('차', 400));
+        await console.SendAsync("PUT", "settings?topic=later", SetTarget);
+        JsonNode page = await console.WaitForAsync(Scheduled, static page => (int)page["pending"]! == 2);
+        (JsonNode first, JsonNode cut) = (page["items"]![0]!, page["items"]![1]!["message"]!["value"]!);
+
+        Assert.Equal("0 0 waiting id-1", $"{first["partition"]} {first["offset"]} {first["state"]} {first["id"]}");
+        Assert.Equal((1200, true, false, 0), ((int)cut["size"]!, (bool)cut["isText"]!, (bool)page["isCountPartial"]!, (int)page["held"]!));
+        JsonNode later = await console.GetAsync($"{Scheduled}?afterOffset=0&afterDue={first["due"]}");
+        Assert.Equal("0 1", string.Join(',', later["items"]!.AsArray().Select(static row => $"{row!["partition"]} {row["offset"]}")));
+        Assert.Equal(2, ReadValues(await console.GetAsync($"{Scheduled}?afterPartition=0&afterOffset=1&afterDue=0")).Length);
+        Assert.Equal(["tea"], ReadValues(await console.GetAsync($"{Scheduled}?key=ann")));
     }
 
     [Fact]

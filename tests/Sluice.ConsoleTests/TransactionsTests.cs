@@ -15,7 +15,9 @@ public sealed class TransactionsTests
     {
         await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders"));
         ITransaction<string, string> transaction = await OpenAsync(console);
-        JsonNode row = Assert.Single((await console.GetAsync("transactions"))["items"]!.AsArray())!;
+        JsonNode open = await console.GetAsync("transactions");
+        JsonNode row = Assert.Single(open["items"]!.AsArray())!;
+        Assert.Empty(open["gaps"]!.AsArray());
         Assert.Equal(("Ongoing", "orders"), ((string)row["state"]!, (string)row["partitions"]![0]!["topic"]!));
         Assert.Equal(409, (await console.TryAsync("DELETE", Hanging)).Status);
         Assert.Equal(409, (await console.TryAsync("DELETE", "transactions?id=billing&started=1")).Status);

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Sluice.Protocol;
 using Sluice.Testing;
+using Sluice.WebConsole;
+using Sluice.WebConsole.Changing;
 using Xunit;
 
 namespace Sluice.ConsoleTests.Changing;
@@ -26,6 +28,42 @@ public sealed class FailedItemTests
         Assert.Equal(1, await ReadOffsetAsync());
 
         async Task<long> ReadOffsetAsync() => Assert.Single(await console.Kafka.Admin.ListGroupOffsetsAsync("billing", null)).Offset.Value;
+    }
+
+    [Fact]
+    public async Task A_change_of_one_item_fails_if_the_cluster_refuses_it_after_the_plan()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("t"));
+        await console.Kafka.ProduceAsync("t", "tea");
+        await console.Kafka.Admin.AlterGroupOffsetsAsync("billing", [new("t", 0, 1)]);
+        JsonNode reset = await console.GetAsync("group/reset?name=billing&to=start");
+        console.Cluster.Faults.On(ApiKey.CreateTopics).Skip(1).FailWith(ErrorCode.TopicAuthorizationFailed);
+        Assert.Equal(403, (await console.TryAsync("POST", "topics", new { name = "new" })).Status);
+        console.Cluster.Faults.On(ApiKey.DeleteTopics).FailWith(ErrorCode.TopicAuthorizationFailed);
+        Assert.Equal(403, (await console.TryAsync("DELETE", "topics/t")).Status);
+        console.Cluster.Faults.On(ApiKey.OffsetCommit).FailWith(ErrorCode.GroupAuthorizationFailed);
+        Assert.Equal(403, (await console.TryAsync("POST", "group/reset?name=billing", reset)).Status);
+        Assert.Equal(404, (await console.TryAsync("DELETE", "group?name=gone")).Status);
+
+        FaultGate afterPlan = console.Cluster.Faults.On(ApiKey.CreatePartitions).Skip(1).Times(1).Hold();
+        var growth = console.TryAsync("POST", "topics/t/partitions", new { count = 2 });
+        await Task.WhenAny(afterPlan.Entered, growth);
+        await console.Kafka.Admin.CreatePartitionsAsync("t", 3);
+        afterPlan.Release();
+        Assert.InRange((await growth).Status, 400, 499);
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.TopicAuthorizationFailed, 403), InlineData(ErrorCode.PolicyViolation, 409)]
+    public void A_change_that_is_partly_done_names_both_parts(ErrorCode code, int status)
+    {
+        AdminResult<int>[] results = [new(1), new(2, new(code, "SLU1", "No.")), new(3)];
+
+        Exception failure = Assert.Throws<ProblemException>(
+            () => PartialChanges.EnsureAll(results, "moves have begun", static id => $"t-{id}"));
+
+        Assert.Equal(new Problem(status, "2 of 3 moves have begun: t-1, t-3. This has failed for t-2. No."), Problem.OfExpected(failure));
+        Assert.Throws<KafkaException>(() => PartialChanges.EnsureAll(results[1..2], "moves have begun"));
     }
 
     [Fact]

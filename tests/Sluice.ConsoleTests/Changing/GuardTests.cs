@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Sluice.ConsoleTests.Core;
 using Sluice.ConsoleTests.Messages;
 using Sluice.Protocol;
 using Xunit;
@@ -29,7 +30,9 @@ public sealed class GuardTests
         JsonNode rows = await console.SendAsync("POST", "topic-deletions", new { names = (string[])["t"], topicIds = new { t = id } });
         Assert.Contains("Another topic", (string?)rows["failures"]![0]!["reason"]);
         Assert.Contains("another message", await RefusalAsync(console, "POST", "topics/t/message/copies?partition=0&offset=0&time=5"));
-        Assert.Single(await console.ReadAllAsync());
+        long time = Assert.Single(await console.ReadAllAsync()).Time;
+        JsonNode receipt = await console.SendAsync("POST", $"topics/t/message/copies?partition=0&offset=0&time={time}");
+        Assert.Equal((1, 0, 1), ((int)receipt["count"]!, (int)receipt["partition"]!, (int)receipt["offset"]!));
     }
 
     [Fact]
@@ -47,7 +50,6 @@ public sealed class GuardTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Names_that_match_nobody_are_refused_and_access_is_guarded_as_in_the_commands()
     {
         await using TestConsole console = await TestConsole.StartAsync(
@@ -107,6 +109,49 @@ public sealed class GuardTests
     }
 
     [Fact]
+    public async Task A_new_or_growing_topic_is_checked_before_anything_changes()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("t").ScheduleTopic("later", "t"));
+        var idle = new { name = "new", configs = new JsonObject { ["min.insync.replicas"] = "2" } };
+
+        Assert.Equal(400, (await console.TryAsync("POST", "topics?preview=true", new { name = "a b" })).Status);
+        Assert.Equal(409, (await console.TryAsync("POST", "topics?preview=true", new { name = "t" })).Status);
+        Assert.Contains("at least one", await RefusalAsync(console, "POST", "topics?preview=true", new { name = "new", partitions = 0 }));
+        Assert.Contains("more replicas than the 1", await WarningAsync(console, "POST", "topics", idle));
+        Assert.Contains("gets scheduled records", await WarningAsync(console, "POST", "topics/t/partitions", new { count = 2 }));
+        Assert.Contains("Name an operation", await RefusalAsync(console, "GET", "rights?operation=Eat"));
+        Assert.Contains("Name the partitions", await RefusalAsync(console, "POST", "balance/leaders", Array.Empty<object>()));
+    }
+
+    [Fact]
+    public async Task The_log_says_what_each_change_was_about()
+    {
+        var log = new Probes();
+        await using TestConsole console =
+            await TestConsole.StartAsync(cluster => cluster.Topic("t").Topic("t.DLT"), options => options.Log = log);
+        var trim = new { topicId = "old", before = new Dictionary<int, long> { [0] = 7 } };
+        object[] move = [new { topic = "t", partition = 0, from = (int[])[1], to = (int[])[2] }];
+        (string Method, string Path, object? Body, string Remark)[] changes =
+        [
+            ("POST", "topics?", new { name = "new" }, "create the topic new"), ("DELETE", "topics/t?", null, "delete the topic t"),
+            ("POST", "topics/t/partitions?", new { count = 2 }, "give the topic t 2 partitions"),
+            ("POST", "topics/t/deletions?", trim, "delete the records of t before 0:7"),
+            ("POST", "topic-deletions?", new { names = (string[])["t", "u"] }, "delete 2 topics: t, u"),
+            ("DELETE", "group?name=g&", null, "delete the group g"),
+            ("POST", "group-deletions?", new { names = (string[])["g", "h"] }, "delete 2 groups: g, h"),
+            ("POST", "balance/leaders?", move, "return 1 leaderships"), ("POST", "balance/moves?", move, "t-0 to 2"),
+            ("POST", "topics/t.DLT/dead-letters/replays?", new { places = (string[])["0/7"] }, "the letters 0/7"),
+            ("POST", "topics/t.DLT/dead-letters/replays?", new { ends = new { } }, "the next letters that wait"),
+        ];
+        foreach ((string method, string path, object? body, string remark) in changes)
+        {
+            await console.TryAsync(method, $"{path}preview=true", body);
+
+            Assert.Contains(log.Lines, line => line.Contains($"a preview of {remark}: {method} ", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
     public async Task Only_a_shorter_retention_is_a_risk_also_where_it_is_inherited()
     {
         await using TestConsole console = await TestConsole.StartAsync();
@@ -135,7 +180,6 @@ public sealed class GuardTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task A_balance_after_a_restart_returns_the_leaderships()
     {
         await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Brokers = 3);

@@ -48,12 +48,59 @@ public sealed class OnceTests : IAsyncLifetime
     {
         var late = await _console.TryAsync(Decide("PUT", "notes/a", "late"));
         Assert.Contains("unknown whether the change was made", (string?)late.Body["detail"]);
+        Assert.True((bool?)late.Body["isSettled"]);
 
         using HttpRequestMessage old = Decide("PUT", "notes/a", "old");
         old.Headers.Add("X-Sluice-Age", "5000");
         Assert.Contains("restarted", (string?)(await _console.TryAsync(old)).Body["detail"]);
         Assert.Equal(["late"], _probes.Notes);
     }
+
+    [Fact]
+    public async Task The_log_has_each_attempt_with_its_result()
+    {
+        string id = new('i', 64);
+        await _console.TryAsync(Attempt(id, "PUT", "notes/a", "tea"));
+        await _console.TryAsync(Attempt(id, "PUT", "notes/a", "tea"));
+        await _console.TryAsync(Attempt($"{id}i", "PUT", "notes/a", "tea"));
+        using HttpResponseMessage preview = await _console.Http.SendAsync(Decide("PUT", "notes/a?preview=true", "risky"));
+        using HttpResponseMessage refusal = await _console.Http.SendAsync(Decide("PUT", "notes/a", "risky"));
+
+        Assert.Equal(
+            [
+                "note a: PUT /api/v1/notes/a\", with the result 204.",
+                "an attempt that was sent again, and has changed nothing: PUT /api/v1/notes/a\", with the result 204.",
+                "PUT /api/v1/notes/a\", with the result 400.",
+                "a preview of note a: PUT /api/v1/notes/a?preview=true\", with the result 200.",
+                "note a: PUT /api/v1/notes/a\", with the result 409.",
+            ],
+            _probes.Lines.SelectMany(static line => line.Split("\"anonymous\" at 127.0.0.1 asked for \"")[1..]));
+        Assert.Equal("application/json", preview.Content.Headers.ContentType?.MediaType);
+        Assert.Equal("application/problem+json", refusal.Content.Headers.ContentType?.MediaType);
+    }
+
+    [Fact]
+    public async Task Only_changes_of_the_same_path_wait_for_one_another()
+    {
+        var ledger = new ChangeLedger(_probes);
+        var slow = new TaskCompletionSource<ChangeReply>();
+        Task first = ledger.RunInTurnAsync("a", () => slow.Task, CancellationToken.None);
+
+        Task second = RunAsync("a"), other = RunAsync("b");
+        Assert.Equal((false, true), (second.IsCompleted, other.IsCompleted));
+        slow.SetResult(new());
+        await Task.WhenAll(first, second);
+
+        Task RunAsync(string path) => ledger.RunInTurnAsync(path, static () => Task.FromResult(new ChangeReply()), CancellationToken.None);
+    }
+
+    /// <summary>The pages compute these hashes too.</summary>
+    [Fact]
+    public void A_warning_has_the_hash_that_Java_gives_a_string() => Assert.Equal("99162322", ChangeTicket.Hash("hello"));
+
+    [Fact]
+    public void A_reply_counts_with_its_bytes_or_its_text() =>
+        Assert.Equal([0, 3, 4], ((ChangeReply[])[new(), new(new byte[3]), new(Problem: new(409, "No"))]).Select(static one => one.Bytes));
 
     [Fact]
     public void A_reply_is_only_for_its_user_and_one_that_has_made_room_is_not_taken_for_a_new_change()
@@ -66,7 +113,9 @@ public sealed class OnceTests : IAsyncLifetime
 
         for (int id = 1; id <= ChangeLedger.MaxReplies; id++) ledger.Remember("ann", retry with { Id = $"{id}" }, new ChangeReply());
 
-        Assert.Equal(409, ledger.Find("ann", retry)?.Status);
+        Assert.Equal((409, true), (ledger.Find("ann", retry)?.Status, ledger.Find("ann", retry)?.Problem?.IsSettled));
+        Assert.Equal(204, ledger.Find("ann", retry with { Id = "1" })?.Status);
+        Assert.Null(ledger.Find("ann", retry with { Age = TimeSpan.Zero }));
     }
 
     [Fact]

@@ -17,7 +17,6 @@ public sealed class SchemaTests : IAsyncDisposable
     [Theory]
     [InlineData("oldest", """{"size":2} {"size":3}""")]
     [InlineData("newest", """{"size":3} {"size":2}""")]
-    [Trait("Category", "Slow")]
     public async Task Records_are_written_and_searched_by_their_schemas(string order, string expected)
     {
         await StartAsync();
@@ -90,6 +89,39 @@ public sealed class SchemaTests : IAsyncDisposable
         _options.Registry = _options.Registry with { Login = new("ada", "secret"), HasSecret = true };
 
         Assert.Contains("Give the console a password", (string?)(await _console.TryAsync("GET", "schemas")).Body["detail"]);
+    }
+
+    [Fact]
+    public async Task A_subject_is_changed_or_deleted_only_while_it_is_as_the_user_saw_it()
+    {
+        await StartAsync();
+        await _console.SendAsync("POST", "schemas?subject=t-value", Cup);
+        string level = "schemas/compatibility?subject=t-value&level=";
+
+        Assert.Contains("have the subject t-value", $"{await _console.SendAsync("POST", "schemas?subject=t&preview=true", Cup)}");
+        Assert.Contains("is not compatible", await RefuseAsync("POST", "schemas?subject=t-value", new { text = "\"int\"" }));
+        Assert.Contains("from NONE to BACKWARD", await RefuseAsync("PUT", $"{level}full&seen=NONE"));
+        Assert.Equal("NONE", (string?)await _console.SendAsync("PUT", $"{level}none&seen=BACKWARD"));
+        Assert.Equal(2, (int)await _console.SendAsync("POST", "schemas?subject=t-value", new { text = "\"int\"" }));
+        Assert.Contains("from 1 to 2", await RefuseAsync("DELETE", "schema?subject=t-value&seen=1"));
+        await _console.SendAsync("DELETE", "schema?subject=t-value&seen=2");
+
+        Assert.Equal(0, (int)(await _console.GetAsync("schemas"))["total"]!);
+
+        async Task<string?> RefuseAsync(string method, string path, object? body = null) =>
+            (string?)(await _console.TryAsync(method, path, body)).Body["detail"];
+    }
+
+    [Fact]
+    public async Task A_plain_value_gets_a_warning_in_a_topic_that_has_a_schema()
+    {
+        await StartAsync();
+        await _console.SendAsync("POST", "schemas?subject=t-value", Cup);
+        var draft = new { key = new { text = "a" }, value = new { text = "tea" } };
+
+        JsonNode preview = await _console.SendAsync("POST", "topics/t/messages?preview=true", draft);
+
+        Assert.Contains("value", (string?)Assert.Single(preview["warnings"]!.AsArray()));
     }
 
     public async ValueTask DisposeAsync()

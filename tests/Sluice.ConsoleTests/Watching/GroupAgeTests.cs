@@ -61,7 +61,6 @@ public sealed class GroupAgeTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task An_age_is_a_lower_bound_until_all_large_batches_have_been_read()
     {
         await StartAsync(20);
