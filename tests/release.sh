@@ -50,6 +50,7 @@ beside streams-memory --megabytes $(n 300)
 beside exactly-once --records $(n 8)0000 --port 30600
 beside queue --faults $(n 8) --port 30700
 beside schedules --faults $(n 6) --port 31100
+beside pipes --faults $(n 9) --postgres $(pick 1 14 18) --port 31200
 beside mirror --records $(n 10)0000 --rounds $(n 1) --nodes 1 --port 30800
 beside capacity --on sluice --seconds $(n 10) --port 30900
 beside uploads --kills $(n 3) --on $(pick 1 folder s3 azure seaweed)

@@ -27,6 +27,7 @@ internal static class Program
         "mirror" => Mirroring.MirrorCampaign.RunAsync(campaign),
         "moves" => new Moves.MoveCampaign(campaign).RunAsync(),
         "outages" => Outages.OutageCampaign.RunAsync(campaign),
+        "pipes" => Pipes.PipeCampaign.RunAsync(campaign),
         "power" => new Power.PowerCampaign(campaign).RunAsync(),
         "queue" => Queues.QueueCampaign.RunAsync(campaign),
         "scale" => Task.Run(() => Scale.ScaleCampaign.Run(campaign)),

@@ -16,8 +16,6 @@ public sealed class PostgresServer : IAsyncDisposable
         kill $watcher 2>/dev/null
         """;
 
-    private static readonly string? Programs = FindPrograms();
-
     private readonly string _folder = Path.Combine(Path.GetTempPath(), $"sluice-postgres-{Guid.NewGuid():N}");
     private readonly int _port;
     private readonly bool _flushes;
@@ -26,13 +24,21 @@ public sealed class PostgresServer : IAsyncDisposable
 
     private PostgresServer(int port, bool flushes, string[] settings) => (_port, _flushes, _settings) = (port, flushes, settings);
 
+    /// <summary>The folder with PostgreSQL's programs, or null. <c>SLUICE_TEST_POSTGRES</c> names that of another release.</summary>
+    public static string? Programs { get; } = Environment.GetEnvironmentVariable("SLUICE_TEST_POSTGRES") ?? FindPrograms();
+
     /// <summary>Why no server can be started on this machine, or null if one can.</summary>
     public static string? Missing =>
         Programs is null ? "PostgreSQL is not installed: initdb is neither in /usr/lib/postgresql nor on the PATH." : null;
 
     public string ConnectionString => $"Host=127.0.0.1;Port={_port};Username=postgres;Database=postgres;GSS Encryption Mode=Disable";
 
+    /// <summary>The same for <c>psql</c> and the pipes.</summary>
+    public string Url => $"postgres://postgres@127.0.0.1:{_port}/postgres";
+
     public int Port => _port;
+
+    public int ProcessId => int.Parse(File.ReadLines(LockFile).First(), provider: null);
 
     /// <summary>The folder with the server's data and its <c>pg_hba.conf</c>.</summary>
     public string Folder => _folder;
@@ -72,6 +78,13 @@ public sealed class PostgresServer : IAsyncDisposable
             }
         }
         throw new InvalidOperationException("PostgreSQL does not start:\n" + File.ReadAllText(Path.Combine(_folder, "server.log")));
+    }
+
+    /// <summary>Runs each command in one session of <c>psql</c>, and returns the rows. Throws if a command fails.</summary>
+    public string Query(params string[] commands)
+    {
+        string[] arguments = [Url, "-XqAt", "-v", "ON_ERROR_STOP=1", .. commands.Select(static one => $"-c{one}")];
+        return SluiceProgram.Succeed(Path.Combine(Programs!, "psql"), arguments).TrimEnd('\n');
     }
 
     /// <summary>Ends all processes of the server with SIGKILL.</summary>
