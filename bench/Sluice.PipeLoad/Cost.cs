@@ -1,0 +1,4 @@
+namespace Sluice.PipeLoad;
+
+/// <summary>The CPU time of a process, and its peak of resident memory.</summary>
+internal sealed record Cost(double Seconds, int MemoryMiB);
