@@ -14,8 +14,8 @@ public sealed class Release(string version)
             .OrderBy(static release => System.Version.Parse(release.Version)),
     ];
 
-    /// <summary>Only this release has lists of names.</summary>
-    public static Release Last => All[^1];
+    /// <summary>Only this release has lists of names. A later folder has only data, of a release that is in progress.</summary>
+    public static Release Last => All.Last(static release => File.Exists(release.PathOf("removed.txt")));
 
     public string Version => version;
 
