@@ -193,6 +193,9 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
 
     public Offset GetPosition(TopicPartition partition) => _core.GetPosition(partition);
 
+    /// <summary>Returns the leader epoch of the last batch before the position, which may be a marker, or −1.</summary>
+    public int GetPositionEpoch(TopicPartition partition) => _core.GetPositionEpoch(partition);
+
     public PartitionProgress? GetProgress(TopicPartition partition) => _core.GetProgress(partition);
 
     public void Pause(params ReadOnlySpan<TopicPartition> partitions) => _core.SetPaused(partitions.ToArray(), true);

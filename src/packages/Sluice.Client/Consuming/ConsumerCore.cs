@@ -149,6 +149,8 @@ internal sealed class ConsumerCore : IAsyncDisposable
         return position >= 0 ? position : Offset.Unset;
     }
 
+    public int GetPositionEpoch(TopicPartition partition) => Assignment.Read(all => Find(all, partition).PositionEpoch);
+
     public PartitionProgress? GetProgress(TopicPartition id) => Assignment.Read(all => all.GetValueOrDefault(id)?.Progress);
 
     public void SetPaused(TopicPartition[] partitions, bool isPaused) => Assignment.Change(all =>

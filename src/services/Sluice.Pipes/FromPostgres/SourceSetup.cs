@@ -1,6 +1,6 @@
-using System.Globalization;
 using Sluice.Pipes.FromPostgres.Database;
 using Sluice.Pipes.FromPostgres.Positions;
+using Sluice.Pipes.Postgres;
 
 namespace Sluice.Pipes.FromPostgres;
 
@@ -14,9 +14,9 @@ internal sealed class SourceSetup(SourceContext source, ChangeWriter writer, Sou
     private static readonly Dictionary<string, string> TopicSettings = new()
     {
         ["cleanup.policy"] = "compact",
-        ["min.compaction.lag.ms"] = Format(7 * TimeSpan.MillisecondsPerDay),
-        ["delete.retention.ms"] = Format(365 * TimeSpan.MillisecondsPerDay),
-        ["max.message.bytes"] = Format(MaxRecordBytes),
+        ["min.compaction.lag.ms"] = Queries.ToText(7 * TimeSpan.MillisecondsPerDay),
+        ["delete.retention.ms"] = Queries.ToText(365 * TimeSpan.MillisecondsPerDay),
+        ["max.message.bytes"] = Queries.ToText(MaxRecordBytes),
     };
 
     private readonly SourceNames _names = source.Names;
@@ -49,8 +49,6 @@ internal sealed class SourceSetup(SourceContext source, ChangeWriter writer, Sou
         await writer.CommitAsync();
         return (position, [.. followed]);
     }
-
-    private static string Format(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     private async Task<TopicDescription[]> CreateTopicsAsync()
     {

@@ -1,9 +1,10 @@
+using Sluice.Consuming;
 using Record = Sluice.ConsumeResult<byte[]?, byte[]?>;
 
 namespace Sluice.Pipes.Sinks;
 
 /// <summary>The partitions that the group has given to this process, with their positions. It keeps the consumer in step.</summary>
-internal sealed class OwnedPartitions(PipeContext pipe, SinkTopic topic, IConsumer<byte[]?, byte[]?> consumer, GroupCopy group)
+internal sealed class OwnedPartitions(PipeContext pipe, SinkTopic topic, Consumer<byte[]?, byte[]?> consumer, GroupCopy group)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
@@ -58,7 +59,8 @@ internal sealed class OwnedPartitions(PipeContext pipe, SinkTopic topic, IConsum
         foreach (SinkPartition partition in All)
         {
             long position = consumer.GetPosition(partition.Id).Value;
-            if (partition.PausedAt is null && position > partition.Next.Offset) partition.Next = new(position, topic.Id, LeaderEpoch: -1);
+            if (partition.PausedAt is null && position > partition.Next.Offset)
+                partition.Next = new(position, topic.Id, consumer.GetPositionEpoch(partition.Id));
         }
     }
 

@@ -1,3 +1,4 @@
+using Sluice.Consuming;
 using Sluice.Operations.Records;
 using Sluice.Schemas;
 using Record = Sluice.ConsumeResult<byte[]?, byte[]?>;
@@ -24,7 +25,7 @@ internal sealed class SinkLoop : IAsyncDisposable
     private readonly SinkIdentity? _identity;
     private readonly ISink _sink;
     private readonly StoredPositions _positions;
-    private readonly IConsumer<byte[]?, byte[]?> _consumer;
+    private readonly Consumer<byte[]?, byte[]?> _consumer;
     private readonly GroupCopy _group;
     private readonly OwnedPartitions _partitions;
     private readonly SinkBatch _batch;
@@ -55,7 +56,7 @@ internal sealed class SinkLoop : IAsyncDisposable
             GroupId = PipeNames.GroupOf(pipe.Name), EnableAutoCommit = false, AllowAutoCreateTopics = false,
             AutoOffsetReset = AutoOffsetReset.None, IsolationLevel = IsolationLevel.ReadCommitted,
         };
-        _consumer = client.CreateConsumer(config, new ConsumerOptions<byte[]?, byte[]?>
+        _consumer = (Consumer<byte[]?, byte[]?>)client.CreateConsumer(config, new ConsumerOptions<byte[]?, byte[]?>
         {
             OnAssigned = (_, assigned, _) => OnAssignedAsync(assigned),
             OnRevoked = (_, revoked, _) => OnRevokedAsync(revoked),

@@ -59,7 +59,7 @@ internal sealed record OffsetTable(string Name, bool Exists)
         foreach (Candidate table in (await ListAsync(connection, cancellation)).Where(static table => table.IsReadable))
         {
             string sql = $"SELECT FROM {table.Name} WHERE pipe = $1 LIMIT 1";
-            if (await connection.QueryAsync(sql, [pipe], static _ => true, cancellation) is [_]) used.Add(new(table.Name, Exists: true));
+            if (await connection.QueryAsync(sql, [pipe], cancellation) is [_]) used.Add(new(table.Name, Exists: true));
         }
         return used;
     }
@@ -78,8 +78,7 @@ internal sealed record OffsetTable(string Name, bool Exists)
             .Find(table => used is null ? table.IsVisible || table.Name == besideTarget : table.Name == used);
         if (found is { IsReadable: true, IsWritable: true }) return new OffsetTable(found.Name, Exists: true);
         if (found is not null) throw TargetTable.LacksRight(database, $"SELECT, INSERT, UPDATE, DELETE ON {found.Name}");
-        List<string> schemas = await connection.QueryAsync(SchemaSql, [target.Schema], static row => row.GetString(0), cancellation);
-        return schemas is [string schema, ..]
+        return await connection.QueryAsync(SchemaSql, [target.Schema], cancellation) is [[string schema], ..]
             ? new OffsetTable($"{schema}.sluice_pipe_offsets", Exists: false)
             : throw TargetTable.LacksRight(database, $"CREATE ON SCHEMA {target.Schema}");
     }
@@ -88,7 +87,7 @@ internal sealed record OffsetTable(string Name, bool Exists)
     public async Task<OffsetTable> CreateAsync(NpgsqlConnection connection, CancellationToken cancellation)
     {
         string sql = $"SELECT pg_advisory_xact_lock(hashtext('sluice_pipe_offsets')); CREATE TABLE IF NOT EXISTS {Name} {Definition}";
-        await connection.ExecuteAsync(sql, [], cancellation);
+        await connection.QueryAsync(sql, [], cancellation);
         return this with { Exists = true };
     }
 
@@ -98,36 +97,34 @@ internal sealed record OffsetTable(string Name, bool Exists)
         NpgsqlConnection connection, string pipe, string topic, string target, CancellationToken cancellation)
     {
         string sql = $"""
-            SELECT partition, next_offset, coalesce(topic_id, ''), coalesce(leader_epoch, -1),
+            SELECT partition, next_offset, topic_id, coalesce(leader_epoch, -1),
                 coalesce((SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class c WHERE c.oid = o.target::oid),
                     'a table that was dropped'),
                 has_changes
             FROM {Name} o WHERE pipe = $1 AND topic = $2
             """;
         if (!Exists) return ([], false);
-        var rows = await connection.QueryAsync(sql, [pipe, topic], ReadPosition, cancellation);
-        return (rows.ToDictionary(static one => one.Partition, static one => one.Position), rows.Exists(static one => one.HasChanges));
-
-        (int Partition, SinkPosition Position, bool HasChanges) ReadPosition(NpgsqlDataReader row)
+        List<string?[]> rows = await connection.QueryAsync(sql, [pipe, topic], cancellation);
+        if (rows.Find(row => row[4] != target)?[4] is { } other)
         {
-            if (row.GetString(4) != target)
-            {
-                throw new CommandFailedException(
-                    $"The pipe \"{pipe}\" writes \"{topic}\" to {row.GetString(4)}, so {target} would lack the earlier records.\n"
-                    + $"To fill {target} from the topic's beginning, choose another name for the pipe, or first run "
-                    + $"'sluice pipe delete {pipe} --database URL'.\nIf {target} has the earlier records, as after a migration, run: "
-                    + $"UPDATE {Name} SET target = {Sql.Literal(target)} WHERE pipe = '{pipe}' AND topic = '{topic}';");
-            }
-            Uuid topicId = Uuid.TryParse(row.GetString(2), out Uuid id) ? id : Uuid.Zero;
-            return (row.GetInt32(0), new SinkPosition(row.GetInt64(1), topicId, row.GetInt32(3)), row.GetBoolean(5));
+            throw new CommandFailedException(
+                $"The pipe \"{pipe}\" writes \"{topic}\" to {other}, so {target} would lack the earlier records.\n"
+                + $"To fill {target} from the topic's beginning, choose another name for the pipe, or first run "
+                + $"'sluice pipe delete {pipe} --database URL'.\nIf {target} has the earlier records, as after a migration, run: "
+                + $"UPDATE {Name} SET target = {Sql.Literal(target)} WHERE pipe = '{pipe}' AND topic = '{topic}';");
         }
+        return (rows.ToDictionary(static row => (int)Queries.ToLong(row[0]), ReadPosition), rows.Exists(static row => row[5] == "t"));
+
+        static SinkPosition ReadPosition(string?[] row) =>
+            new(Queries.ToLong(row[1]), Uuid.TryParse(row[2] ?? "", out Uuid id) ? id : Uuid.Zero, (int)Queries.ToLong(row[3]));
     }
 
     public Task DeleteAsync(NpgsqlConnection connection, string pipe, CancellationToken cancellation) =>
-        connection.ExecuteAsync($"DELETE FROM {Name} WHERE pipe = $1", [pipe], cancellation);
+        connection.QueryAsync($"DELETE FROM {Name} WHERE pipe = $1", [pipe], cancellation);
 
-    private static Task<List<Candidate>> ListAsync(NpgsqlConnection connection, CancellationToken cancellation) => connection.QueryAsync(
-        ListSql, [], static row => new Candidate(row.GetString(0), row.GetBoolean(1), row.GetBoolean(2), row.GetBoolean(3)), cancellation);
+    private static async Task<List<Candidate>> ListAsync(NpgsqlConnection connection, CancellationToken cancellation) =>
+        (await connection.QueryAsync(ListSql, [], cancellation))
+            .ConvertAll(static row => new Candidate(row[0]!, row[1] == "t", row[2] == "t", row[3] == "t"));
 
     private sealed record Candidate(string Name, bool IsVisible, bool IsReadable, bool IsWritable);
 }

@@ -52,7 +52,7 @@ internal sealed class PostgresSink : ISink
         try
         {
             await sink._connection.OpenAsync(pipe.Stop);
-            await sink._connection.ExecuteAsync(SessionSql, [], pipe.Stop);
+            await sink._connection.QueryAsync(SessionSql, [], pipe.Stop);
             await sink.ReadTableAsync(pipe.Stop);
             sink._offsets = await OffsetTable.ChooseAsync(sink._connection, target.Database, pipe.Name, sink._table, pipe.Stop);
             if (sink._offsets.Exists) return sink;
@@ -73,7 +73,7 @@ internal sealed class PostgresSink : ISink
         const string Query = "SELECT system_identifier || '/' || current_database() FROM pg_control_system()";
         await using NpgsqlDataSource source = database.CreateDataSource();
         await using NpgsqlConnection connection = await source.OpenConnectionAsync(cancellation);
-        return (await connection.QueryAsync(Query, [], static row => row.GetString(0), cancellation))[0];
+        return (await connection.QueryAsync(Query, [], cancellation))[0][0]!;
     }
 
     public TimeSpan FindDelay(TimeSpan sinceLastCommit) => CommitInterval - sinceLastCommit;
@@ -109,8 +109,8 @@ internal sealed class PostgresSink : ISink
 
     public async Task ConfirmRefusalAsync(CancellationToken cancellation)
     {
-        var versions = await _connection.QueryAsync(TargetTable.VersionSql, [_table.Name], static row => row.GetString(0), cancellation);
-        if (versions.FirstOrDefault() != _table.Version) throw await OnTableChangedAsync(cancellation);
+        List<string?[]> versions = await _connection.QueryAsync(TargetTable.VersionSql, [_table.Name], cancellation);
+        if (versions.FirstOrDefault()?[0] != _table.Version) throw await OnTableChangedAsync(cancellation);
     }
 
     public string AdviseRestart() =>

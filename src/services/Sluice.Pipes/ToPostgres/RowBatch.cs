@@ -26,7 +26,7 @@ internal sealed class RowBatch(TargetTable table)
             && last.Span.SequenceEqual(key!.Value.Span);
         if (repeatsDelete) return;
 
-        bool replacesRow = key is not null && shape.Action is RowAction.Write or RowAction.Delete;
+        bool replacesRow = key is not null && shape.ReplacesRow;
         _rows.Add(new Row(shape, _cells.Count, key, IsFree: isChange && replacesRow && table.IgnoresOrder));
         foreach (int column in shape.Columns) _cells.Add(cells[column]);
     }

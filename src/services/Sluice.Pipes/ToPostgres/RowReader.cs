@@ -78,10 +78,10 @@ internal sealed class RowReader
             (Bytes, HasChanges) = (Bytes + json.Length + record.Stored.Key.Length, HasChanges || isChange);
             return null;
         }
-        catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException or SchemaException)
+        catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException)
         {
             bool blocks = isChange || _isFaultElsewhere;
-            string reason = e is FormatException or SchemaException ? e.Message : $"It is not valid JSON. {e.Message}";
+            string reason = e is FormatException ? e.Message : $"It is not valid JSON. {e.Message}";
             return new Refusal(blocks ? RefusalKind.Blocks : RefusalKind.BadRecord, reason);
         }
     }

@@ -14,6 +14,8 @@ internal sealed class RowShape
     public RowShape(TargetTable table, RowAction action, int[] columns)
     {
         (_table, Action, Columns) = (table, action, columns);
+        bool keepsNumber = table.Columns.Index().Any(one => one.Item.IsNumbered && !columns.Contains(one.Index));
+        ReplacesRow = action == RowAction.Delete || (action == RowAction.Write && !keepsNumber);
         Statements = action switch
         {
             RowAction.Write => [.. DeleteRenumbered(), Insert() + OnConflict()],
@@ -28,6 +30,9 @@ internal sealed class RowShape
     public int[] Columns { get; }
 
     public string[] Statements { get; }
+
+    /// <summary>True if nothing remains of an earlier row with the same key.</summary>
+    public bool ReplacesRow { get; }
 
     /// <summary>
     /// True if a statement must have only one row: without columns no array gives their number, and a join updates in any order.

@@ -21,31 +21,32 @@ internal sealed record TargetTable(string Name, string Schema, string Version, T
 
     private const string TableSql = """
         WITH parts AS (SELECT to_regclass($1) AS relid UNION SELECT relid FROM pg_partition_tree(to_regclass($1)))
-        SELECT format('%I.%I', n.nspname, c.relname), quote_ident(n.nspname), c.relkind IN ('r', 'p'),
-            EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT indimmediate),
+        SELECT format('%I.%I', n.nspname, c.relname) AS name, quote_ident(n.nspname) AS schema, c.relkind IN ('r', 'p') AS is_table,
+            EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT indimmediate) AS has_deferrable_key,
             EXISTS (SELECT FROM pg_index JOIN parts ON indrelid = relid WHERE (indisunique OR indisexclusion) AND NOT indisprimary)
-                OR EXISTS (SELECT FROM pg_trigger JOIN parts ON tgrelid = relid),
+                OR EXISTS (SELECT FROM pg_trigger JOIN parts ON tgrelid = relid) AS sees_order,
             ARRAY(SELECT quote_ident(conname) FROM pg_constraint
-                WHERE contype = 'f' AND conparentid = 0 AND c.oid IN (conrelid, confrelid) ORDER BY 1),
-            ARRAY(SELECT one FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) one WHERE NOT has_table_privilege(c.oid, one)),
+                WHERE contype = 'f' AND conparentid = 0 AND c.oid IN (conrelid, confrelid) ORDER BY 1) AS foreign_keys,
+            ARRAY(SELECT one FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) one WHERE NOT has_table_privilege(c.oid, one))
+                AS lacking_rights,
             ARRAY(SELECT format('%s.%I', p.relnamespace::regnamespace, p.relname) FROM pg_class p JOIN parts ON p.oid = relid
-                WHERE p.relkind = 'r' AND p.relpersistence = 'u' ORDER BY 1)
+                WHERE p.relkind = 'r' AND p.relpersistence = 'u' ORDER BY 1) AS unlogged
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = to_regclass($1)
         """;
 
     // The chain leads from a column's type through domains and arrays to the type of a single value.
     private const string ColumnsSql = """
-        SELECT a.attname::text, format_type(base.oid, -1),
+        SELECT a.attname AS name, format_type(base.oid, -1) AS type,
             CASE WHEN leaf.typtype = 'c' THEN 3 WHEN leaf.oid = 'bytea'::regtype THEN 2
-                WHEN leaf.oid IN ('json'::regtype, 'jsonb'::regtype) THEN 1 ELSE 0 END,
-            CASE WHEN base.typcategory = 'A' THEN leaf.typdelim::text ELSE '' END,
-            EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'p' AND a.attnum = ANY (conkey)),
-            a.attnotnull OR chain.is_not_null, a.atthasdef OR a.attidentity <> '' OR own.typdefault IS NOT NULL,
-            a.attidentity <> '' OR coalesce(pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval(%', false),
-            a.attidentity = 'a', a.attgenerated <> '',
+                WHEN leaf.oid IN ('json'::regtype, 'jsonb'::regtype) THEN 1 ELSE 0 END AS kind,
+            CASE WHEN base.typcategory = 'A' THEN leaf.typdelim::text END AS delimiter,
+            EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'p' AND a.attnum = ANY (conkey)) AS is_key,
+            a.attnotnull OR chain.is_not_null AS is_not_null,
+            a.atthasdef OR a.attidentity <> '' OR own.typdefault IS NOT NULL AS has_default,
+            a.attidentity <> '' OR coalesce(pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval(%', false) AS is_numbered,
+            a.attidentity <> '' AS is_identity, a.attidentity = 'a' AS is_always_identity, a.attgenerated <> '' AS is_generated,
             base.oid = ANY ('{int2,int4,int8,uuid,text,varchar,date,timestamp,timestamptz,bool,bytea}'::regtype[])
-                AND coalesce((SELECT collisdeterministic FROM pg_collation WHERE oid = a.attcollation), true),
-            a.attidentity <> ''
+                AND coalesce((SELECT collisdeterministic FROM pg_collation WHERE oid = a.attcollation), true) AS has_one_spelling
         FROM pg_attribute a
         JOIN pg_type own ON own.oid = a.atttypid
         LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
@@ -80,13 +81,13 @@ internal sealed record TargetTable(string Name, string Schema, string Version, T
     {
         // The version is read first, so that a change between these queries makes it stale.
         string? version = await ReadVersionAsync(connection, database, name, cancellation);
-        var found = await connection.QueryAsync(TableSql, [name], ReadFacts, cancellation);
+        Facts[] found = await connection.QueryAsync(TableSql, [name], CatalogJson.Default.Facts, cancellation);
         if (version is null || found is not [var facts])
         {
             throw CommandFailedException.NotFound($"There is no table {name} in {database}.\n"
                 + "Create it first, because a pipe never creates or alters a table. --table takes SQL's quoting, and a schema.");
         }
-        TargetColumn[] columns = [.. await connection.QueryAsync(ColumnsSql, [name], ReadColumn, cancellation)];
+        TargetColumn[] columns = await connection.QueryAsync(ColumnsSql, [name], CatalogJson.Default.TargetColumn, cancellation);
         TargetColumn[] key = Array.FindAll(columns, static column => column.IsKey);
         if (!facts.IsTable) throw new CommandFailedException($"{facts.Name} is not a table.\nName a table or a partitioned table.");
         if (facts.HasDeferrableKey || key.Any(static column => column.IsGenerated))
@@ -119,13 +120,12 @@ internal sealed record TargetTable(string Name, string Schema, string Version, T
     {
         try
         {
-            return (await connection.QueryAsync(VersionSql, [name], static row => row.GetString(0), cancellation)).FirstOrDefault();
+            return (await connection.QueryAsync(VersionSql, [name], cancellation)).FirstOrDefault()?[0];
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.InsufficientPrivilege)
         {
-            List<string> schemas = await connection.QueryAsync(
-                "SELECT quote_ident((parse_ident($1))[1])", [name], static row => row.GetString(0), cancellation);
-            throw LacksRight(database, $"USAGE ON SCHEMA {schemas[0]}");
+            List<string?[]> schemas = await connection.QueryAsync("SELECT quote_ident((parse_ident($1))[1])", [name], cancellation);
+            throw LacksRight(database, $"USAGE ON SCHEMA {schemas[0][0]}");
         }
         catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.InvalidName or PostgresErrorCodes.SyntaxError)
         {
@@ -133,27 +133,8 @@ internal sealed record TargetTable(string Name, string Schema, string Version, T
         }
     }
 
-    private static Facts ReadFacts(NpgsqlDataReader row) => new(
-        row.GetString(0), row.GetString(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4), row.GetFieldValue<string[]>(5),
-        row.GetFieldValue<string[]>(6))
-    {
-        Unlogged = row.GetFieldValue<string[]>(7),
-    };
-
-    private static TargetColumn ReadColumn(NpgsqlDataReader row) => new(row.GetString(0), row.GetString(1), (ColumnKind)row.GetInt32(2))
-    {
-        Delimiter = row.GetString(3) is [char delimiter] ? delimiter : null,
-        IsKey = row.GetBoolean(4),
-        IsNotNull = row.GetBoolean(5),
-        HasDefault = row.GetBoolean(6),
-        IsNumbered = row.GetBoolean(7),
-        IsAlwaysIdentity = row.GetBoolean(8),
-        IsGenerated = row.GetBoolean(9),
-        HasOneSpelling = row.GetBoolean(10),
-        IsIdentity = row.GetBoolean(11),
-    };
-
-    private sealed record Facts(
+    /// <summary>What the catalog says of the table itself.</summary>
+    internal sealed record Facts(
         string Name, string Schema, bool IsTable, bool HasDeferrableKey, bool SeesOrder, string[] ForeignKeys, string[] LackingRights)
     {
         /// <summary>The table or those of its partitions that are unlogged.</summary>

@@ -1,5 +1,6 @@
 using Npgsql;
 using Sluice.Operations.Waiting;
+using Sluice.Pipes.Postgres;
 
 namespace Sluice.Pipes.FromPostgres.Database;
 

@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Npgsql;
 
-namespace Sluice.Pipes.FromPostgres.Database;
+namespace Sluice.Pipes.Postgres;
 
 /// <summary>Runs statements whose results are read as PostgreSQL's text, as the slot and <c>COPY</c> deliver theirs.</summary>
 internal static class Queries
@@ -19,6 +21,14 @@ internal static class Queries
         while (await reader.ReadAsync(cancellation))
             rows.Add([.. Enumerable.Range(0, reader.FieldCount).Select(i => reader.IsDBNull(i) ? null : reader.GetString(i))]);
         return rows;
+    }
+
+    /// <summary>Reads each row into an object, whose members have the names of the columns.</summary>
+    public static async Task<T[]> QueryAsync<T>(
+        this NpgsqlConnection connection, string query, object[] values, JsonTypeInfo<T> type, CancellationToken cancellation)
+    {
+        List<string?[]> rows = await connection.QueryAsync($"SELECT to_json(found) FROM ({query}) found", values, cancellation);
+        return [.. rows.Select(row => JsonSerializer.Deserialize(row[0]!, type)!)];
     }
 
     /// <summary>Reads a whole number. Null counts as 0.</summary>
