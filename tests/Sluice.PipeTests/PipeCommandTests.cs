@@ -1,9 +1,12 @@
+using System.Net;
+using System.Net.Sockets;
+using Sluice.PipeTests.ToPostgres;
+using Sluice.Protocol;
 using Sluice.Testing;
 using Xunit;
 
 namespace Sluice.PipeTests;
 
-[Trait("Category", "Slow")]
 public sealed class PipeCommandTests
 {
     [Fact]
@@ -25,5 +28,71 @@ public sealed class PipeCommandTests
         ProgramResult result = await RunningPipe.ExpectAsync(cluster, ["pipe", command, first, second], 2);
 
         Assert.DoesNotContain("secret", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(2, "--interval must be between", "--interval", "0ms")]
+    [InlineData(2, "--interval must be between", "--interval", "25h")]
+    [InlineData(2, "--metrics takes HOST:PORT", "--metrics", "9404")]
+    [InlineData(0, "--timeout has no effect", "--timeout", "1m", "--interval", "1ms", "--dry-run")]
+    [InlineData(0, "Nothing was changed", "--interval", "1d", "--dry-run", "--metrics", "9404")]
+    public async Task The_flags_of_all_pipes_are_checked(int exitCode, string message, params string[] flags)
+    {
+        await using SinkRig rig = await SinkRig.StartAsync("CREATE TABLE t (v int)");
+
+        await RunningPipe.ExpectAsync(rig.Cluster, rig.Command(flags), exitCode, message);
+    }
+
+    [Fact]
+    public async Task The_pages_describe_the_pipe_and_a_busy_address_is_an_error()
+    {
+        await using SinkRig rig = await SinkRig.StartAsync("CREATE TABLE t (v int)");
+        using var busy = new TcpListener(IPAddress.Loopback, 0);
+        busy.Start();
+        await RunningPipe.ExpectAsync(rig.Cluster, rig.Command("--metrics", $"{busy.LocalEndpoint}"), 1, "Choose another address");
+        await rig.SendAsync("{'v':1}", "{'v':2}", "not JSON");
+        await using RunningPipe pipe = rig.Start("--metrics", "127.0.0.1:0", "--dead-letters");
+        await pipe.SaysAsync("Moved 2 records. The lag is 0.");
+
+        string metrics = await pipe.GetAsync("/metrics");
+
+        string[] lines =
+        [
+            "# TYPE sluice_pipe_records_total counter\nsluice_pipe_records_total{pipe='p',topic='in'} 2",
+            "sluice_pipe_dead_letters_total{pipe='p',topic='in'} 1",
+            "# TYPE sluice_pipe_lag_records gauge\nsluice_pipe_lag_records{pipe='p',topic='in'} 0",
+            "sluice_pipe_blocked_partitions{pipe='p'} 0", "sluice_pipe_retries_total{pipe='p'}", "process_cpu_seconds_total",
+        ];
+        Assert.All(lines, line => Assert.Contains(line.Replace('\'', '"'), metrics));
+        await pipe.UntilAsync(async () => (await pipe.GetAsync("/metrics")).Contains("sluice_pipe_healthy{pipe=\"p\"} 1"));
+        Assert.Equal("200 The pipe is alive.", await pipe.GetAsync("/health/live"));
+        Assert.StartsWith("404", await pipe.GetAsync("/"));
+    }
+
+    [Fact]
+    public async Task A_pipe_that_must_catch_up_gives_up_when_the_cluster_sends_nothing_for_too_long()
+    {
+        await using SinkRig rig = await SinkRig.StartAsync("CREATE TABLE t (v int)");
+        await rig.SendAsync("{'v':1}");
+        FaultGate fetches = rig.Cluster.Faults.On(ApiKey.Fetch).Hold();
+        await using RunningPipe pipe = rig.Start("--until-caught-up", "--timeout", "1h", "--interval", "1h");
+        await fetches.Entered;
+
+        await pipe.UntilAsync(() => Task.FromResult(pipe.Errors.Contains("stuck")), TimeSpan.FromHours(1));
+
+        await pipe.EndsAsync(5, "The same command goes on from here.");
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void The_program_fails_at_once_if_nothing_listens_at_the_address_of_the_database()
+    {
+        string url = $"postgres://app:secret@127.0.0.1:{ServerProperties.FreePort()}/shop";
+
+        ProgramResult result = SluiceProgram.Run("pipe", "to-postgres", "p", "--database", url, "--topic", "in", "--table", "t");
+
+        Assert.Equal(5, result.ExitCode);
+        Assert.Contains("Check the address in --database", result.Error);
+        Assert.DoesNotContain("secret", result.Error);
     }
 }

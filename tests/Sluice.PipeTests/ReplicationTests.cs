@@ -6,7 +6,6 @@ using Xunit;
 namespace Sluice.PipeTests;
 
 /// <summary>Two pipes replicate a table from one database to another.</summary>
-[Trait("Category", "Slow")]
 public sealed class ReplicationTests
 {
     /// <summary>Each built-in type that a column can have, with an ordinary value and an awkward one.</summary>
@@ -53,12 +52,12 @@ public sealed class ReplicationTests
             """;
         await using SinkRig rig = await SinkRig.StartAsync(definition);
         await using TestRegistry registry = rig.Cluster.StartSchemaRegistry();
-        TestDatabase source = await SharedPostgres.CreateDatabaseAsync();
+        await using TestDatabase source = await SharedPostgres.CreateDatabaseAsync();
         await source.ExecuteAsync(definition);
         string[] shared = ["--until-caught-up", "--registry", registry.Url, "--timeout", "10m"];
-        string[] from = ["pipe", "from-postgres", source.Name, "--database", source.Url, "--table", "t", "--format", format, .. shared];
+        string[] from = ["pipe", "from-postgres", source.Unique, "--database", source.Url, "--table", "t", "--format", format, .. shared];
         string[] to =
-            ["pipe", "to-postgres", "p", "--database", rig.Database.Url, "--topic", $"{source.Name}.public.t", "--table", "t", .. shared];
+            ["pipe", "to-postgres", "p", "--database", rig.Database.Url, "--topic", $"{source.Unique}.public.t", "--table", "t", .. shared];
 
         // The first rows come through the first copy, and the others as changes.
         await source.ExecuteAsync(Insert(firstId: 0));
@@ -79,6 +78,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_row_in_Avro_arrives_although_its_JSON_is_larger_than_what_people_are_shown()
     {
         const string Table = "CREATE TABLE t (id int PRIMARY KEY, file bytea);";
@@ -125,14 +125,24 @@ public sealed class ReplicationTests
         Assert.Equal([Text, InBase64, Text, Text, Text], rows);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Deleting_a_sink_leaves_a_source_with_the_same_name_alone(bool sharesServer)
+    [Fact]
+    public async Task Deleting_a_sink_leaves_a_source_with_the_same_name_alone()
+    {
+        await using TestDatabase target = await SharedPostgres.CreateDatabaseAsync();
+        await DeleteSinkBesideSourceAsync(target);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Deleting_a_sink_leaves_a_source_with_the_same_name_on_another_server_alone()
+    {
+        await using PostgresServer other = await SharedPostgres.StartServerAsync();
+        await DeleteSinkBesideSourceAsync(new TestDatabase(other, "postgres"));
+    }
+
+    private static async Task DeleteSinkBesideSourceAsync(TestDatabase target)
     {
         await using SourceRig rig = await SourceRig.StartAsync(SourceRig.Orders + "INSERT INTO orders VALUES (1)");
-        await using PostgresServer? other = sharesServer ? null : await SharedPostgres.StartServerAsync();
-        TestDatabase target = await TestDatabase.CreateAsync(other ?? rig.Database.Server);
         await target.ExecuteAsync(SourceRig.Orders);
         string[] sink = [rig.Name, "--database", target.Url];
         await rig.CatchUpAsync();
@@ -151,7 +161,7 @@ public sealed class ReplicationTests
     {
         await using SourceRig rig = await SourceRig.StartAsync(table + insert);
         await using TestRegistry registry = rig.Cluster.StartSchemaRegistry();
-        TestDatabase target = await SharedPostgres.CreateDatabaseAsync();
+        await using TestDatabase target = await SharedPostgres.CreateDatabaseAsync();
         await target.ExecuteAsync(table);
         string[] shared = ["--until-caught-up", "--registry", registry.Url, "--timeout", "10m"];
         string[] sink = ["pipe", "to-postgres", "p", "--database", target.Url, "--topic", rig.TopicOf("t"), "--table", "t"];

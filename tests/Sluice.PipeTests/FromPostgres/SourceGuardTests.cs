@@ -5,7 +5,6 @@ using Xunit;
 namespace Sluice.PipeTests.FromPostgres;
 
 /// <summary>The pipe does no harm to the database, and stops where it would otherwise skip.</summary>
-[Trait("Category", "Slow")]
 public sealed class SourceGuardTests
 {
     [Fact]
@@ -28,8 +27,7 @@ public sealed class SourceGuardTests
         await using (var avro = new RunningPipe(rig.Cluster, [.. rig.Command([]), "--format", "avro", "--until-caught-up", .. registry]))
             Assert.Contains("registry", (await avro.WaitAsync()).Error);
         await RunningPipe.ExpectAsync(rig.Cluster, [.. rig.Command([]), "--format", "avro"], 3, "No broker has an address");
-        await RunningPipe.ExpectAsync(
-            rig.Cluster, [.. rig.Command([]), "--dry-run"], 0, rig.TopicOf(), "max_slot_wal_keep_size is unlimited");
+        await rig.RunAsync(["--dry-run"], 0, $"{rig.TopicOf()}\tcopy", "Would create", "max_slot_wal_keep_size is unlimited");
 
         Assert.Equal("0", await rig.CountOwnedAsync());
         await using KafkaClient client = rig.Cluster.CreateClient();
@@ -37,20 +35,20 @@ public sealed class SourceGuardTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_pipe_neither_stays_nor_becomes_a_synchronous_standby()
     {
         await using PostgresServer server = await SharedPostgres.StartServerAsync();
         await using var rig = new SourceRig(await TestDatabase.CreateAsync(server), await Testing.TestCluster.StartAsync());
-        await rig.ExecuteAsync($"{SourceRig.Orders} ALTER DATABASE {rig.Name} SET synchronous_commit = local");
+        await rig.ExecuteAsync($"{SourceRig.Orders} ALTER DATABASE {rig.Database.Name} SET synchronous_commit = local");
         await using RunningPipe pipe = rig.Start();
         await pipe.SaysAsync("Following");
 
         await rig.ExecuteAsync("ALTER SYSTEM SET synchronous_standby_names = '*'");
         await rig.ExecuteAsync("SELECT pg_reload_conf()");
 
-        Assert.True(await pipe.WaitAsync() is { ExitCode: 1 } result && result.Error.Contains("matches the pipe"), pipe.Errors);
-        await Until.TrueAsync(
-            async () => await rig.Database.QueryAsync("SELECT 1 FROM pg_replication_slots WHERE active") is [], what: "an idle slot");
+        await pipe.EndsAsync(1, "matches the pipe");
+        await rig.WaitForIdleSlotAsync();
         await rig.DeleteAsync();
         await rig.ExpectAsync([], 1, "ALTER SYSTEM SET synchronous_standby_names = 'STANDBY';");
         Assert.Equal("0", await rig.CountOwnedAsync());
@@ -70,8 +68,14 @@ public sealed class SourceGuardTests
         Assert.Equal("0", await rig.CountOwnedAsync());
         await rig.ExecuteAsync(second.Error[second.Error.IndexOf("GRANT")..]);
         await rig.CatchUpAsync();
+        await rig.ExecuteAsync($"CREATE TABLE later (id int PRIMARY KEY); GRANT SELECT ON later TO {rig.Name}");
+        ProgramResult third = await rig.ExpectAsync(["orders", "later"], 4, "BEGIN; LOCK public.later IN SHARE MODE; ALTER PUBLICATION");
+        await rig.ExecuteAsync(third.Error[third.Error.IndexOf("BEGIN")..]);
+        await rig.CatchUpAsync("orders", "later");
 
         Assert.Single(await rig.ReadAsync());
+        await rig.DeleteAsync(0, "Deleted the replication slot", $"That user can run: DROP PUBLICATION {rig.Slot};");
+        Assert.Equal("1", await rig.CountOwnedAsync());
     }
 
     [Theory]
@@ -85,6 +89,7 @@ public sealed class SourceGuardTests
         await using SourceRig rig = await SourceRig.StartAsync();
         await rig.CatchUpAsync();
         await rig.ExecuteAsync("INSERT INTO orders VALUES (1, 'tea')");
+        await rig.WaitForIdleSlotAsync();
         await rig.ExecuteAsync(damage.Replace("SLOT", rig.Slot));
 
         await rig.ExpectAsync([], 1, message, $"sluice pipe delete {rig.Name}");
@@ -119,7 +124,11 @@ public sealed class SourceGuardTests
         await client.Admin.CreateTopicAsync(rig.TopicOf(), partitions: 1);
         await rig.ExpectAsync([], 1, "was deleted or made anew");
         await RunningPipe.ExpectAsync(rig.Cluster, ["pipe", "delete", rig.Name, "--database", rig.Url], 2, "--yes");
-        await rig.DeleteAsync();
+        await RunningPipe.ExpectAsync(rig.Cluster, ["pipe", "delete", rig.Name, "--yes"], 2, "has a replication slot in its database");
+        Assert.Equal(
+            $"Deleted the replication slot {rig.Slot}.\nDeleted the publication {rig.Slot}.\n"
+                + $"Deleted the position in the topic __sluice_pipe.{rig.Name}.\n",
+            (await rig.DeleteAsync()).Error);
         Assert.Equal("0", await rig.CountOwnedAsync());
         await rig.DeleteAsync(3, "There is no pipe");
         await rig.CatchUpAsync();
@@ -146,8 +155,90 @@ public sealed class SourceGuardTests
 
         await rig.ExecuteAsync("ALTER TABLE orders RENAME TO old; ALTER TABLE other RENAME TO orders");
 
-        ProgramResult result = await pipe.WaitAsync();
-        Assert.Equal(1, result.ExitCode);
-        Assert.Contains("was dropped, renamed, made anew", result.Error);
+        await pipe.EndsAsync(1, "was dropped, renamed, made anew");
+    }
+
+    [Theory]
+    [InlineData("NAME.public.orders", "was deleted or made anew")]
+    [InlineData("__sluice_pipe.NAME", "position is gone")]
+    public async Task A_running_pipe_stops_when_one_of_its_topics_is_made_anew(string topic, string message)
+    {
+        await using SourceRig rig = await SourceRig.StartAsync();
+        await using KafkaClient client = rig.Cluster.CreateClient();
+        await using var pipe = new RunningPipe(rig.Cluster, [.. rig.Command([]), "--metrics", "127.0.0.1:0"]);
+        await pipe.UntilAsync(async () => (await pipe.GetAsync("/metrics")).Contains("sluice_pipe_slot_wal_bytes"));
+
+        await client.Admin.DeleteTopicAsync(topic.Replace("NAME", rig.Name));
+        await client.Admin.EnsureTopicAsync(topic.Replace("NAME", rig.Name), partitions: 1);
+
+        await pipe.EndsAsync(1, message);
+    }
+
+    [Theory]
+    [InlineData("ALTER item SET NOT NULL, REPLICA IDENTITY USING INDEX other", "REPLICA IDENTITY DEFAULT")]
+    [InlineData("REPLICA IDENTITY FULL; ALTER TABLE orders RENAME id TO former", "RENAME former TO id")]
+    public async Task A_change_from_a_time_when_the_table_had_another_key_stops_the_pipe(string change, string undo)
+    {
+        await using SourceRig rig = await SourceRig.StartAsync(
+            "CREATE TABLE orders (id int PRIMARY KEY, item text NOT NULL CONSTRAINT other UNIQUE)");
+        await rig.CatchUpAsync();
+        await rig.ExecuteAsync($"ALTER TABLE orders {change}; INSERT INTO orders VALUES (1, 'tea'); ALTER TABLE orders {undo}");
+
+        await rig.ExpectAsync([], 1, "The primary key or the replica identity of public.orders has changed");
+    }
+
+    [Fact]
+    public async Task A_publication_that_leaves_out_changes_is_mended_by_the_statement_in_the_message()
+    {
+        await using SourceRig rig = await SourceRig.StartAsync();
+        await rig.ExecuteAsync($"CREATE PUBLICATION {rig.Slot} WITH (publish = 'insert')");
+
+        ProgramResult refusal = await rig.ExpectAsync([], 1, "must list its tables");
+        await rig.ExecuteAsync(refusal.Error[refusal.Error.IndexOf("ALTER PUBLICATION")..]);
+
+        await rig.CatchUpAsync();
+    }
+
+    [Fact]
+    public async Task A_pipe_keeps_to_its_database_and_its_format()
+    {
+        await using SourceRig rig = await SourceRig.StartAsync();
+        await using TestDatabase other = await SharedPostgres.CreateDatabaseAsync();
+        await rig.CatchUpAsync();
+        await rig.RunAsync(["--format", "avro"], 2, "writes json, and a topic can't mix formats");
+
+        rig.Url = other.Url;
+        await rig.ExpectAsync([], 1, $"belongs to the database \"{rig.Database.Name}\"");
+        await rig.DeleteAsync(1, $"belongs to the database \"{rig.Database.Name}\"");
+
+        rig.Url = rig.Database.Url;
+        await rig.WaitForIdleSlotAsync();
+        await rig.ExecuteAsync($"SELECT pg_drop_replication_slot('{rig.Slot}')");
+        await rig.RunAsync(["--dry-run"], 1, "is gone");
+        await rig.DeleteAsync(0, "There is no replication slot", "Deleted the publication", "Deleted the position");
+    }
+
+    [Theory]
+    [InlineData("pipe", "{")]
+    [InlineData("table/t", "null")]
+    public async Task A_position_that_cannot_be_read_stops_the_pipe_but_not_the_list(string key, string value)
+    {
+        await using SourceRig rig = await SourceRig.StartAsync();
+        await using KafkaClient client = rig.Cluster.CreateClient();
+        await client.Admin.CreateTopicAsync($"__sluice_pipe.{rig.Name}", partitions: 1);
+        await client.ProduceAsync($"__sluice_pipe.{rig.Name}", key, value);
+
+        await rig.ExpectAsync([], 1, "can't be read", "sluice pipe delete");
+        await RunningPipe.ExpectAsync(rig.Cluster, ["pipe", "list"], 0, $"{rig.Name}\tfrom-postgres\tunknown");
+    }
+
+    [Fact]
+    public async Task A_record_that_its_topic_refuses_stops_the_pipe_with_the_settings_to_raise()
+    {
+        await using SourceRig rig = await SourceRig.StartAsync(
+            SourceRig.Orders + "INSERT INTO orders SELECT 1, string_agg(md5(i::text), '') FROM generate_series(1, 640) i");
+        await RunningPipe.ExpectAsync(rig.Cluster, ["topic", "create", rig.TopicOf(), "--config", "max.message.bytes=5000"], 0);
+
+        await rig.ExpectAsync([], 1, "A record of 20", $"for {rig.TopicOf()} is too large", "max.message.bytes");
     }
 }

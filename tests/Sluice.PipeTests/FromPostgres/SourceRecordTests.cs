@@ -1,9 +1,9 @@
 using System.Text.Json;
+using Sluice.Testing;
 using Xunit;
 
 namespace Sluice.PipeTests.FromPostgres;
 
-[Trait("Category", "Slow")]
 public sealed class SourceRecordTests
 {
     private const string Documents = """
@@ -23,8 +23,8 @@ public sealed class SourceRecordTests
             UPDATE orders SET paid = true WHERE id = 2; DELETE FROM orders WHERE id = 3; TRUNCATE orders
             """);
 
-        await rig.CatchUpAsync();
-        await rig.CatchUpAsync();
+        await rig.RunAsync([], 0, $"{rig.TopicOf()}\t9\t0");
+        await rig.RunAsync([], 0, $"{rig.TopicOf()}\t0\t0");
 
         Assert.Equal(
         [
@@ -59,7 +59,7 @@ public sealed class SourceRecordTests
             """);
         string[] settings =
             ["DateStyle=German", "TimeZone='Asia/Seoul'", "IntervalStyle=iso_8601", "bytea_output=escape", "extra_float_digits=-3"];
-        foreach (string setting in settings) await rig.ExecuteAsync($"ALTER DATABASE {rig.Name} SET {setting}");
+        foreach (string setting in settings) await rig.ExecuteAsync($"ALTER DATABASE {rig.Database.Name} SET {setting}");
         await rig.CatchUpAsync();
         await rig.ExecuteAsync($"INSERT INTO orders VALUES (2, {Values})");
 
@@ -122,13 +122,13 @@ public sealed class SourceRecordTests
     [Fact]
     public async Task A_row_that_is_larger_than_kafkas_usual_limit_arrives()
     {
-        await using SourceRig rig = await SourceRig.StartAsync(SourceRig.Orders + "INSERT INTO orders VALUES (1, repeat('x', 3000000))");
+        await using SourceRig rig = await SourceRig.StartAsync(SourceRig.Orders + "INSERT INTO orders VALUES (1, repeat('x', 1100000))");
         await rig.CatchUpAsync();
-        await rig.ExecuteAsync("INSERT INTO orders VALUES (2, repeat('x', 3000000))");
+        await rig.ExecuteAsync("INSERT INTO orders VALUES (2, repeat('x', 1100000))");
 
         await rig.CatchUpAsync();
 
-        Assert.Equal([3_000_000, 3_000_000], (await rig.ReadAsync()).Select(static record => record.Count('x')));
+        Assert.Equal([1_100_000, 1_100_000], (await rig.ReadAsync()).Select(static record => record.Count('x')));
     }
 
     [Fact]
@@ -162,32 +162,89 @@ public sealed class SourceRecordTests
             CREATE TABLE orders (id int PRIMARY KEY, total numeric(8, 2), at timestamptz, tags text[], ok bool, f float8);
             INSERT INTO orders VALUES (1, -12.5, '1969-12-31 23:59:59.25Z', '{a,NULL}', true, 1.5)
             """);
-        using var folder = new TemporaryDirectory();
-        using NodeProcess node = NodeProcess.Up(folder["data"]);
-        string[] pipe = [.. rig.Command([]), "--format", "avro", "--until-caught-up"];
-        Run(pipe);
+        await using TestRegistry registry = rig.Cluster.StartSchemaRegistry();
+        string[] avro = ["--format", "avro", "--registry", registry.Url];
+        await rig.RunAsync(avro);
         await rig.ExecuteAsync("""
             INSERT INTO orders (id, at) VALUES (2, 'infinity'); ALTER TABLE orders ADD note text;
             INSERT INTO orders (id, note) VALUES (3, 'new'); DELETE FROM orders WHERE id = 1; TRUNCATE orders
             """);
 
-        Run(pipe);
+        await rig.RunAsync(avro);
 
-        JsonElement[] records = [.. Run(["consume", rig.TopicOf(), "--decode", "--json"])
+        // A later start keeps the column wide, although it meets no such value.
+        await rig.ExecuteAsync("ALTER TABLE orders REPLICA IDENTITY FULL");
+        await rig.ExecuteAsync("INSERT INTO orders (id, ok) VALUES (4, false); DELETE FROM orders");
+        await rig.RunAsync(avro);
+
+        string[] consume = ["consume", rig.TopicOf(), "--decode", "--json", "--registry", registry.Url];
+        JsonElement[] records = [.. (await RunningPipe.ExpectAsync(rig.Cluster, consume, 0)).Out
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(static line => JsonElement.Parse(line))];
+        const string Nulls = "'total':null,'at':null,'tags':null,'ok':null,'f':null";
+        string four = $"{{'id':4,{Nulls.Replace("'ok':null", "'ok':false")},'note':null}}";
         Assert.Equal(
-            """{"id":1,"total":-12.50,"at":"1969-12-31T23:59:59.250000Z","tags":["a",null],"ok":true,"f":1.5}""", After(0).GetRawText());
-        Assert.Equal(["infinity", "new"], [$"{After(1).GetProperty("at")}", $"{After(2).GetProperty("note")}"]);
-        Assert.Equal(["""{"id":1}""", """{"id":1}""", "{}"], records[3..].Select(static record => $"{record.GetProperty("key")}"));
-        Assert.Contains("can't mix formats", SluiceProgram.Run([.. rig.Command([]), "-b", node.Bootstrap]).Error);
+        [
+            "r {'id':1} null {'id':1,'total':-12.50,'at':'1969-12-31T23:59:59.250000Z','tags':['a',null],'ok':true,'f':1.5}",
+            "c {'id':2} null {'id':2,'total':null,'at':'infinity','tags':null,'ok':null,'f':null}",
+            $"c {{'id':3}} null {{'id':3,{Nulls},'note':'new'}}", $"d {{'id':1}} {{'id':1,{Nulls},'note':null}} null", "tombstone {'id':1}",
+            "t {} null null", $"c {{'id':4}} null {four}", $"d {{'id':4}} {four} null", "tombstone {'id':4}",
+        ], records.Select(static one => SourceRig.Summarize($"{one.GetProperty("key")}", ReadValue(one)).Replace('"', '\'')));
+        Assert.Matches("snapshot.:.true.,.txId.:null,.lsn.:[1-9]", ReadValue(records[0]));
+        Assert.Matches("table.:.orders.,.ts_ms.:\\d{13},.snapshot.:.false.,.txId.:[1-9].*ts_ms.:\\d{13}", ReadValue(records[1]));
 
-        JsonElement After(int record) => records[record].GetProperty("value").GetProperty("after");
+        await rig.ExecuteAsync("ALTER TABLE orders ALTER ok TYPE int USING 1; INSERT INTO orders VALUES (5)");
+        await rig.RunAsync(avro, 1, $"the subject {rig.TopicOf()}-value doesn't allow");
 
-        string Run(string[] arguments)
-        {
-            ProgramResult result = SluiceProgram.Run([.. arguments, "-b", node.Bootstrap]);
-            Assert.True(result.ExitCode == 0, $"{result}");
-            return result.Out;
-        }
+        static string? ReadValue(JsonElement record) => $"{record.GetProperty("value")}" is [_, ..] value ? value : null;
+    }
+
+    [Fact]
+    public async Task Avro_refuses_two_columns_that_would_have_one_name()
+    {
+        await using SourceRig rig = await SourceRig.StartAsync(
+            """CREATE TABLE orders ("a b" int PRIMARY KEY, "a-b" int); INSERT INTO orders VALUES (1)""");
+        await using TestRegistry registry = rig.Cluster.StartSchemaRegistry();
+
+        await rig.RunAsync(["--format", "avro", "--registry", registry.Url], 1, "would be a_b in Avro");
+    }
+
+    [Fact]
+    public async Task A_record_names_its_transaction_and_the_slot_is_told_of_its_commit()
+    {
+        await using SourceRig rig = await SourceRig.StartAsync();
+        await rig.CatchUpAsync();
+        const string Now = "pg_current_wal_insert_lsn() - '0/0', (extract(epoch FROM clock_timestamp()) * 1000)::bigint";
+        long[] before = await ReadNumbersAsync($"SELECT {Now}");
+        long[] transaction = await ReadNumbersAsync("INSERT INTO orders VALUES (1) RETURNING xmin");
+        long[] after = await ReadNumbersAsync($"SELECT {Now}");
+
+        await rig.CatchUpAsync();
+
+        string value = (await rig.Cluster.Topic(rig.TopicOf()).ReadAsync<string>())[0].Value!;
+        JsonElement source = JsonElement.Parse(value).GetProperty("source");
+        Assert.Equal([rig.Name, rig.Database.Name, $"{transaction[0]}"], [Read("name"), Read("db"), Read("txId")]);
+        Assert.InRange(long.Parse(Read("lsn")), before[0], after[0]);
+        Assert.InRange(long.Parse(Read("ts_ms")), before[1] - 1, after[1]);
+        string confirmed = $"SELECT confirmed_flush_lsn - '0/0' FROM pg_replication_slots WHERE slot_name = '{rig.Slot}'";
+        await Until.TrueAsync(async () => (await ReadNumbersAsync(confirmed))[0] >= after[0]);
+
+        string Read(string name) => $"{source.GetProperty(name)}";
+
+        async Task<long[]> ReadNumbersAsync(string sql) => [.. (await rig.Database.QueryAsync(sql))[0].Split('|').Select(long.Parse)];
+    }
+
+    [Fact]
+    public async Task A_truncation_reaches_each_partition_and_no_table_that_is_only_published()
+    {
+        await using SourceRig rig = await SourceRig.StartAsync(SourceRig.Orders + "CREATE TABLE other (id int PRIMARY KEY)");
+        await RunningPipe.ExpectAsync(rig.Cluster, ["topic", "create", rig.TopicOf(), "-p", "2"], 0);
+        await rig.CatchUpAsync();
+        await rig.ExecuteAsync($"ALTER PUBLICATION {rig.Slot} ADD TABLE other");
+        await rig.ExecuteAsync("INSERT INTO other VALUES (1); TRUNCATE other, orders");
+
+        await rig.CatchUpAsync();
+
+        var records = await rig.Cluster.Topic(rig.TopicOf()).ReadAsync<string>();
+        Assert.Equal(["0 {}", "1 {}"], records.Select(static record => $"{record.Partition} {record.Key}").Order());
     }
 }

@@ -5,11 +5,10 @@ using Xunit;
 namespace Sluice.PipeTests.FromPostgres;
 
 /// <summary>Each change is in the topic once, wherever an attempt ends.</summary>
-[Trait("Category", "Slow")]
 public sealed class SourceResumptionTests
 {
-    /// <summary>The rows fill about three Kafka transactions of a copy.</summary>
-    private const int Rows = 1200;
+    /// <summary>The rows fill more than one Kafka transaction of a copy, and twice as many more than one of the slot.</summary>
+    private const int Rows = 450;
 
     [Fact]
     public async Task A_copy_resumes_behind_its_last_key_and_ends_right()
@@ -23,7 +22,9 @@ public sealed class SourceResumptionTests
         await StopAtCommitAsync(rig, skipped: 3);
         int copied = (await rig.ReadAsync()).Length;
         await rig.ExecuteAsync("UPDATE orders SET item = 'new' WHERE id IN (2, 3)");
+        await rig.RunAsync(["--dry-run"], 0, "\tresume copy", "Would read");
         await rig.ExpectAsync([], 0, "Resuming the copy");
+        await rig.RunAsync(["--dry-run"], 0, "\tfollow");
 
         string[] records = await rig.ReadAsync();
         Assert.InRange(copied, 1, Rows - 1);
@@ -97,8 +98,9 @@ public sealed class SourceResumptionTests
         await rig.ExecuteAsync("INSERT INTO orders VALUES (1)");
         await active.UntilAsync(async () => (await rig.ReadAsync()).Length == 1);
         Assert.Equal(fencings, rig.Cluster.Faults.Count(ApiKey.InitProducerId));
-        await RunningPipe.ExpectAsync(rig.Cluster, ["pipe", "list"], 0, rig.Name, "from-postgres", "running");
-        await rig.DeleteAsync(1, "is running");
+        await RunningPipe.ExpectAsync(rig.Cluster, ["pipe", "list"], 0, $"{rig.Name}\tfrom-postgres\trunning");
+        await using (var delete = new RunningPipe(rig.Cluster, ["pipe", "delete", rig.Name, "--database", rig.Url, "--yes"]))
+            await delete.EndsAsync(1, "is running");
 
         await active.StopAsync();
         await rig.ExecuteAsync("INSERT INTO orders VALUES (2)");
@@ -109,6 +111,7 @@ public sealed class SourceResumptionTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_pipe_survives_a_killed_database_and_waits_until_a_commit_is_visible()
     {
         await using PostgresServer server = await SharedPostgres.StartServerAsync();
@@ -135,29 +138,76 @@ public sealed class SourceResumptionTests
         Assert.Equal([9000, 9000], (await rig.ReadAsync()).Select(static record => record.Count('x')));
     }
 
+    [Fact]
+    public async Task A_slot_that_has_fallen_behind_as_in_a_crash_repeats_nothing()
+    {
+        await using SourceRig rig = await SourceRig.StartAsync();
+        await rig.CatchUpAsync();
+        await rig.ExecuteAsync($"SELECT pg_copy_logical_replication_slot('{rig.Slot}', '{rig.Slot}_old')");
+        await rig.ExecuteAsync("INSERT INTO orders VALUES (1)");
+        await rig.CatchUpAsync();
+        await rig.WaitForIdleSlotAsync();
+        await rig.ExecuteAsync($"SELECT pg_drop_replication_slot('{rig.Slot}')");
+        await rig.ExecuteAsync($"SELECT pg_copy_logical_replication_slot('{rig.Slot}_old', '{rig.Slot}')");
+        await rig.ExecuteAsync("INSERT INTO orders VALUES (2)");
+
+        await rig.CatchUpAsync();
+
+        Assert.Equal(["c {\"id\":1}", "c {\"id\":2}"], (await rig.ReadAsync()).Select(static record => record[..10]));
+    }
+
     [Theory]
-    [InlineData("INSERT INTO orders VALUES (1)", 1, "lost in a failover or a restore", new[] { 1 })]
-    [InlineData("INSERT INTO other SELECT generate_series(1, 100)", 0, "", new[] { 2 })]
-    public async Task A_database_that_is_restored_with_its_slot_is_followed_only_if_it_has_lost_no_change(
-        string lost, int exitCode, string message, int[] ids)
+    [InlineData("database", "Cannot")]
+    [InlineData("cluster", "The cluster does not respond.")]
+    [InlineData("transaction", "Another process has taken over")]
+    public async Task A_pipe_goes_on_after_it_has_lost_a_side(string side, string notice)
+    {
+        await using SourceRig rig = await SourceRig.StartAsync();
+        await using RunningPipe pipe = rig.Start();
+        await rig.ExecuteAsync("INSERT INTO orders VALUES (1)");
+        await pipe.SaysAsync("Moved 1 record. The slot holds");
+
+        if (side == "database") await rig.Database.CutOffPipesAsync();
+        else if (side == "cluster") await rig.Cluster.Brokers[0].PauseAsync();
+        else rig.Cluster.Faults.On(ApiKey.EndTxn).Times(1).FailWith(ErrorCode.ProducerFenced);
+        await rig.ExecuteAsync("INSERT INTO orders VALUES (2)");
+        await pipe.SaysAsync(notice);
+        if (side == "cluster") await rig.Cluster.Brokers[0].ResumeAsync();
+
+        await pipe.SaysAsync("running again");
+        await pipe.UntilAsync(async () => (await rig.ReadAsync()).Length >= 2);
+        await pipe.StopAsync();
+        Assert.Equal([1, 2], (await rig.ReadAsync()).Select(static record => record[8] - '0'));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_database_that_is_restored_with_its_slot_is_followed_only_if_it_has_lost_no_change()
     {
         await using PostgresServer server = await SharedPostgres.StartServerAsync();
-        await using var rig = new SourceRig(await TestDatabase.CreateAsync(server), await Testing.TestCluster.StartAsync());
+        await using var rig = new SourceRig(new TestDatabase(server, "postgres"), await Testing.TestCluster.StartAsync());
         using var backup = new TemporaryDirectory();
         await rig.ExecuteAsync(SourceRig.Orders + "CREATE TABLE other (id int)");
         await rig.CatchUpAsync();
         await RestartAsync("cp -a \"$0\" \"$1\"");
-        await rig.ExecuteAsync(lost);
+        await rig.ExecuteAsync("INSERT INTO other SELECT generate_series(1, 100)");
         await rig.CatchUpAsync();
 
-        // The restored database writes more WAL than it has lost, so the position lies within its WAL again.
-        await RestartAsync("rm -r \"$0\" && mv \"$1\" \"$0\"");
-        await rig.ExecuteAsync("INSERT INTO orders VALUES (2)");
-        await rig.ExecuteAsync("INSERT INTO other SELECT generate_series(1, 10000)");
+        await RestoreAndInsertAsync(id: 1, otherRows: 1000);
+        await rig.CatchUpAsync();
+        await RestoreAndInsertAsync(id: 2, otherRows: 10_000);
 
-        await rig.ExpectAsync([], exitCode, message);
-        await rig.ExpectAsync([], exitCode, message);
-        Assert.Equal(ids.Select(static id => $$"""c {"id":{{id}}}"""), (await rig.ReadAsync()).Select(static record => record[..10]));
+        await rig.ExpectAsync([], 1, "lost in a failover or a restore");
+        await rig.ExpectAsync([], 1, "lost in a failover or a restore");
+        Assert.Equal(["c {\"id\":1}"], (await rig.ReadAsync()).Select(static record => record[..10]));
+
+        // The restored database writes more WAL than it has lost, so the position lies within its WAL again.
+        async Task RestoreAndInsertAsync(int id, int otherRows)
+        {
+            await RestartAsync("rm -r \"$0\" && cp -a \"$1\" \"$0\"");
+            await rig.ExecuteAsync($"INSERT INTO orders VALUES ({id})");
+            await rig.ExecuteAsync($"INSERT INTO other SELECT generate_series(1, {otherRows})");
+        }
 
         async Task RestartAsync(string script)
         {

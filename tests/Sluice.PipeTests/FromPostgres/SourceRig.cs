@@ -3,7 +3,7 @@ using Sluice.Testing;
 
 namespace Sluice.PipeTests.FromPostgres;
 
-/// <summary>A database, a cluster in memory, and a pipe between them. The pipe has the database's name, as slots are per server.</summary>
+/// <summary>A database, a cluster in memory, and a pipe between them.</summary>
 internal sealed class SourceRig(TestDatabase database, TestCluster cluster) : IAsyncDisposable
 {
     public const string Orders = "CREATE TABLE orders (id int PRIMARY KEY, item text);";
@@ -12,7 +12,7 @@ internal sealed class SourceRig(TestDatabase database, TestCluster cluster) : IA
 
     public TestCluster Cluster => cluster;
 
-    public string Name => database.Name;
+    public string Name => database.Unique;
 
     public string Slot => $"sluice_{Name}";
 
@@ -45,6 +45,15 @@ internal sealed class SourceRig(TestDatabase database, TestCluster cluster) : IA
     public Task<ProgramResult> ExpectAsync(string[] tables, int exitCode, params string[] texts) =>
         RunningPipe.ExpectAsync(cluster, [.. Command(tables), "--until-caught-up", "--timeout", "10m"], exitCode, texts);
 
+    /// <summary>Runs the pipe of "orders" with further flags, until it has caught up.</summary>
+    public Task<ProgramResult> RunAsync(string[] flags, int exitCode = 0, params string[] texts) =>
+        RunningPipe.ExpectAsync(cluster, [.. Command([]), "--until-caught-up", "--timeout", "10m", .. flags], exitCode, texts);
+
+    /// <summary>The server notices a moment later that a pipe has ended.</summary>
+    public Task WaitForIdleSlotAsync() => Until.TrueAsync(
+        async () => await database.QueryAsync($"SELECT 1 FROM pg_replication_slots WHERE active AND slot_name = '{Slot}'") is [],
+        what: "the slot is idle");
+
     public Task<ProgramResult> DeleteAsync(int exitCode = 0, params string[] texts) =>
         RunningPipe.ExpectAsync(cluster, ["pipe", "delete", Name, "--database", Url, "--yes"], exitCode, texts);
 
@@ -61,5 +70,9 @@ internal sealed class SourceRig(TestDatabase database, TestCluster cluster) : IA
         .. (tables is [] ? ["public.orders"] : tables).SelectMany(static table => (string[])["--table", table]),
     ];
 
-    public ValueTask DisposeAsync() => cluster.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await cluster.DisposeAsync();
+        await database.DisposeAsync();
+    }
 }

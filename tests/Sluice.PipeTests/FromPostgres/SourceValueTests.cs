@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using Sluice.Pipes.FromPostgres.Records;
 using Xunit;
 
@@ -26,6 +27,11 @@ public sealed class SourceValueTests
     [InlineData("TimeWithZone", "01:02:03+05:30", "\"01:02:03.000000+05:30\"")]
     [InlineData("Text[]", """{NULL,"NULL","","a,\"b\\}"}""", """[null,"NULL","","a,\"b\\}"]""")]
     [InlineData("Int32[]", "{}", "[]")]
+    [InlineData("Json[]", "{{1},{2}}", "\"{{1},{2}}\"")]
+    [InlineData("Text", "\t\r\n ", "\"\\t\\r\\n \"")]
+    [InlineData("Int32", "-1", "-1")]
+    [InlineData("Boolean", "t", "true")]
+    [InlineData("Date", "2026-01-31", "\"2026-01-31\"")]
     [InlineData("Int32[]", "[0:1]={1,2}", "\"[0:1]={1,2}\"")]
     [InlineData("Json[]", """{"{\"a\": 1}",null}""", """[{"a": 1},null]""")]
     [InlineData("Bytes[]", """{"\\xff"}""", """["/w=="]""")]
@@ -45,6 +51,17 @@ public sealed class SourceValueTests
     [InlineData("Float", "-Infinity", "000080FF")]
     [InlineData("Bytes", @"\x0aff", "040AFF")]
     [InlineData("Int32[]", "{1,NULL}", "020202020000")]
+    [InlineData("Boolean", "t", "01")]
+    [InlineData("Boolean", "f", "00")]
+    [InlineData("Int64", "-64", "7F")]
+    [InlineData("Double", "2", "0000000000000040")]
+    [InlineData("Time", "01:01:01.123456", "80BEC2A31B")]
+    [InlineData("Instant", "1970-01-02 00:00:00+00", "8080BBDD8305")]
+    [InlineData("TimeWithZone", "01:02:03+04", "2A30313A30323A30332E3030303030302B30343A3030")]
+    [InlineData("Text[]", "{a,\"\"}", "0202026102020000")]
+    [InlineData("Time", "24:00:00", null)]
+    [InlineData("Date[]", "{infinity}", null)]
+    [InlineData("Int32[]", "[0:0]={1}", null)]
     [InlineData("Numeric", "NaN", null)]
     [InlineData("Date", "infinity", null)]
     [InlineData("Int32[]", "{{1}}", null)]
@@ -62,10 +79,84 @@ public sealed class SourceValueTests
     {
         var row = new Row();
 
-        row.ReadCopyLine("\\N\t\\\\N\t\ta\\tb\\n"u8);
+        row.ReadCopyLine("\\N\t\\\\N\t\ta\\tb\\n\\b\\f\\r\\v"u8);
 
         Assert.Equal(
-            [null, @"\N", "", "a\tb\n"], Enumerable.Range(0, row.Count).Select(i => row.CellOf(i) == Cell.Null ? null : row.GetString(i)));
+            [null, @"\N", "", "a\tb\n\b\f\r\v"],
+            Enumerable.Range(0, row.Count).Select(i => row.CellOf(i) == Cell.Null ? null : row.GetString(i)));
+    }
+
+    [Theory]
+    [InlineData(16, "'boolean'")]
+    [InlineData(17, "'bytes'")]
+    [InlineData(21, "'int'")]
+    [InlineData(23, "'int'")]
+    [InlineData(20, "'long'")]
+    [InlineData(26, "'long'")]
+    [InlineData(25, "'string'", true)]
+    [InlineData(114, "{'type':'string','connect.name':'io.debezium.data.Json'}", true)]
+    [InlineData(700, "'float'")]
+    [InlineData(701, "'double'")]
+    [InlineData(1082, "{'type':'int','logicalType':'date'}")]
+    [InlineData(1083, "{'type':'long','logicalType':'time-micros'}")]
+    [InlineData(1114, "{'type':'long','logicalType':'local-timestamp-micros'}")]
+    [InlineData(1184, "{'type':'long','logicalType':'timestamp-micros'}")]
+    [InlineData(1266, "'string'", true)]
+    [InlineData(2950, "{'type':'string','logicalType':'uuid'}", true)]
+    [InlineData(1700, "'string'", true)]
+    [InlineData(1700, "{'type':'bytes','logicalType':'decimal','precision':1,'scale':1}", false, (1 << 16) + 1 + 4)]
+    [InlineData(1700, "{'type':'bytes','logicalType':'decimal','precision':9,'scale':0}", false, (9 << 16) + 4)]
+    [InlineData(1700, "'string'", true, (1 << 16) + 2 + 4)]
+    [InlineData(1700, "'string'", true, (9 << 16) + 0x7FF + 4)]
+    public void Each_type_has_the_Avro_type_of_the_reference(int typeOid, string avro, bool takesAnyText = false, int modifier = -1)
+    {
+        var column = new Column("1 a", Column.KindOf((uint)typeOid)) { Modifier = modifier };
+
+        string key = new AvroSchemas(new TableShape("my-shop", "db", new("s", "t"), [column], [0])).Key;
+
+        Assert.Equal(
+            "{'type':'record','name':'Key','namespace':'my_shop.s.t',"
+                + $"'fields':[{{'name':'_1_a','type':['null',{avro}],'default':null}}]}}",
+            key.Replace('"', '\''));
+        Assert.Equal((takesAnyText, false), (AvroSchemas.IsText(column), AvroSchemas.IsText(column with { Delimiter = 44 })));
+    }
+
+    [Theory]
+    [InlineData("Int32", "OWN", true)]
+    [InlineData("Text", "OWN", false)]
+    [InlineData("Int32", "'string'", false)]
+    [InlineData("Int32", "{'fields':[]}", false)]
+    [InlineData("Int32", "{'fields':[{'type':'int'}]}", false)]
+    [InlineData("Int32", "{'fields':[{'type':['null','int']}]}", false)]
+    [InlineData("Int32", "{'fields':[{'type':['null',{'fields':[{'name':'c','type':[1,2]},{'name':'d','type':[1,2,3]}]}]}]}", false)]
+    public void A_column_stays_wide_if_the_earlier_schema_had_it_so_and_it_is_no_text_now(string type, string earlier, bool isWide)
+    {
+        AvroSchemas before = Create("Int32"), now = Create(type);
+        before.Widened[0] = true;
+
+        now.WidenAs(earlier == "OWN" ? before.Value : earlier.Replace('\'', '"'));
+
+        Assert.Equal(isWide ? 3 : 2, JsonNode.Parse(now.Key)!["fields"]![0]!["type"]!.AsArray().Count);
+
+        static AvroSchemas Create(string type) => new(new TableShape("shop", "db", new("s", "t"), [Describe(type)], [0]));
+    }
+
+    [Theory]
+    [InlineData(0u, "'snapshot':'true','txId':null")]
+    [InlineData(7u, "'snapshot':'false','txId':7")]
+    public void A_record_has_the_form_of_the_reference(uint transactionId, string origin)
+    {
+        Column[] columns = [Describe("Text") with { Name = "a" }, Describe("Int32") with { Name = "id" }];
+        var (row, key, value) = (new Row(), new ByteBuffer(), new ByteBuffer());
+        row.ReadCopyLine("x\t1"u8);
+        var change = new RowChange(RowChange.Update, Time: 5) { Before = row, After = row, TransactionId = transactionId, Lsn = 6 };
+
+        new JsonFormat(new TableShape("shop", "db", new("s", "t"), columns, [1])).TryWrite(change, nowMs: 8, key, value);
+
+        Assert.Equal(
+            "{'id':1}{'before':{'id':1},'after':{'a':'x','id':1},'source':{'connector':'postgresql','name':'shop','db':'db','schema':'s',"
+                + $"'table':'t','ts_ms':5,{origin},'lsn':6}},'op':'u','ts_ms':8}}",
+            Encoding.UTF8.GetString([.. key.Span, .. value.Span]).Replace('"', '\''));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 using Sluice.Cli;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Testing;
@@ -7,8 +8,10 @@ using Xunit;
 namespace Sluice.PipeTests.Support;
 
 /// <summary>A command of <c>sluice</c> that runs on a thread of the test against a cluster in memory. Disposing it stops it.</summary>
-internal sealed class RunningPipe : IAsyncDisposable
+internal sealed partial class RunningPipe : IAsyncDisposable
 {
+    private readonly TestClock _clock = new(new TestClusterOptions());
+    private readonly string _command;
     private readonly StopSignals _signals = new(TimeProvider.System, static _ => { });
     private readonly StringWriter _errors = new() { NewLine = "\n" };
     private readonly TextWriter _errorWriter;
@@ -19,7 +22,7 @@ internal sealed class RunningPipe : IAsyncDisposable
     /// <param name="variables">The environment.</param>
     public RunningPipe(TestCluster cluster, string[] arguments, IReadOnlyDictionary<string, string>? variables = null)
     {
-        _errorWriter = TextWriter.Synchronized(_errors);
+        (_command, _errorWriter) = (string.Join(' ', arguments), TextWriter.Synchronized(_errors));
         _result = Task.Factory.StartNew(Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
         ProgramResult Run()
@@ -30,6 +33,7 @@ internal sealed class RunningPipe : IAsyncDisposable
             int code = CommandLine.Run(all, new Terminal(TextWriter.Synchronized(text), _errorWriter)
             {
                 RawOut = output,
+                Time = _clock,
                 GetVariable = name => variables?.GetValueOrDefault(name),
                 ListenForSignals = () => _signals,
                 Waits = new Waits(TextWriter.Null, TimeProvider.System), // Only a slow machine would print these notices.
@@ -52,16 +56,29 @@ internal sealed class RunningPipe : IAsyncDisposable
     public static async Task<ProgramResult> ExpectAsync(TestCluster cluster, string[] arguments, int exitCode, params string[] texts)
     {
         await using var command = new RunningPipe(cluster, arguments);
-        ProgramResult result = await command.WaitAsync();
-        bool hasTexts = texts.All(text => (result.Out + result.Error).Contains(text, StringComparison.Ordinal));
-        Assert.True(result.ExitCode == exitCode && hasTexts, $"{string.Join(' ', arguments)}: {result}");
-        return result;
+        return command.Check(await command.WaitAsync(), exitCode, texts);
+    }
+
+    /// <summary>Lets the command's time run fast until it ends by itself, with this exit code and these texts.</summary>
+    public async Task<ProgramResult> EndsAsync(int exitCode, params string[] texts)
+    {
+        await UntilAsync(() => Task.FromResult(_result.IsCompleted));
+        return Check(await _result, exitCode, texts);
+    }
+
+    /// <summary>Returns the status and the text of a page of <c>--metrics</c>.</summary>
+    public async Task<string> GetAsync(string path)
+    {
+        await SaysAsync("The metrics are at");
+        using var http = new HttpClient(new HttpClientHandler { UseProxy = false }) { Timeout = SluiceProgram.Patience };
+        using HttpResponseMessage response = await http.GetAsync(new Uri(Address().Match(Errors).Value + path));
+        return $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}".TrimEnd();
     }
 
     public Task<ProgramResult> WaitAsync() => _result.WaitAsync(SluiceProgram.Patience);
 
-    /// <summary>Waits for a condition, and fails at once if the command ends first.</summary>
-    public async Task UntilAsync(Func<Task<bool>> condition)
+    /// <summary>Waits for a condition, while the command's time runs fast. Fails at once if the command ends first.</summary>
+    public async Task UntilAsync(Func<Task<bool>> condition, TimeSpan? step = null)
     {
         using var patience = new CancellationTokenSource(SluiceProgram.Patience);
         while (true)
@@ -70,7 +87,8 @@ internal sealed class RunningPipe : IAsyncDisposable
             if (await condition()) return;
             if (hasEnded) Assert.Fail($"The command has ended: {await _result}");
             Assert.False(patience.IsCancellationRequested, $"The condition doesn't hold. The command has printed:\n{Errors}");
-            await Task.Delay(50);
+            await Task.Delay(15);
+            _clock.Skip(step ?? TimeSpan.FromMilliseconds(300));
         }
     }
 
@@ -89,5 +107,15 @@ internal sealed class RunningPipe : IAsyncDisposable
         await StopAsync();
         _errorWriter.Dispose();
         _errors.Dispose();
+    }
+
+    [GeneratedRegex(@"http://[\d.:]+")]
+    private static partial Regex Address();
+
+    private ProgramResult Check(ProgramResult result, int exitCode, string[] texts)
+    {
+        bool hasTexts = texts.All(text => (result.Out + result.Error).Contains(text, StringComparison.Ordinal));
+        Assert.True(result.ExitCode == exitCode && hasTexts, $"{_command}: {result}");
+        return result;
     }
 }

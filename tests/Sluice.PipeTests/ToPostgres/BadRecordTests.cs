@@ -1,5 +1,3 @@
-using System.Net;
-using System.Text.RegularExpressions;
 using Sluice.Testing;
 using Xunit;
 using static Sluice.PipeTests.ToPostgres.SinkRig;
@@ -7,8 +5,7 @@ using static Sluice.PipeTests.ToPostgres.SinkRig;
 namespace Sluice.PipeTests.ToPostgres;
 
 /// <summary>What becomes of a record that the table can't take.</summary>
-[Trait("Category", "Slow")]
-public sealed partial class BadRecordTests
+public sealed class BadRecordTests
 {
     private const string Table = "CREATE TABLE t (id int PRIMARY KEY, code varchar(3))";
 
@@ -26,19 +23,20 @@ public sealed partial class BadRecordTests
         await rig.WaitForRowsAsync(pipe, "1|NULL", "4|NULL");
         Assert.Contains("The record at offset 1 of in", pipe.Errors, StringComparison.Ordinal);
         await pipe.UntilAsync(
-            async () => await ListAsync(rig) == """{"pipe":"p","kind":"to-postgres","state":"blocked","lag":2,"lagBytes":null}""");
-        using var http = new HttpClient(new HttpClientHandler { UseProxy = false }) { Timeout = SluiceProgram.Patience };
-        http.BaseAddress = new Uri(Address().Match(pipe.Errors).Value);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/ready")).StatusCode);
-        Assert.Contains("sluice_pipe_blocked_partitions{pipe=\"p\"} 1", await http.GetStringAsync("/metrics"), StringComparison.Ordinal);
+            async () => await rig.ListAsync() == """{"pipe":"p","kind":"to-postgres","state":"blocked","lag":2,"lagBytes":null}""");
+        Assert.Equal("503 A record blocks the pipe.", await pipe.GetAsync("/health/ready"));
+        Assert.Matches("healthy{pipe=\"p\"} 0(?s:.*)blocked_partitions{pipe=\"p\"} 1", await pipe.GetAsync("/metrics"));
 
         await rig.Database.ExecuteAsync(fix);
 
         await pipe.UntilAsync(
-            async () => await ListAsync(rig) == """{"pipe":"p","kind":"to-postgres","state":"running","lag":0,"lagBytes":null}""");
+            async () => await rig.ListAsync() == """{"pipe":"p","kind":"to-postgres","state":"running","lag":0,"lagBytes":null}""");
         Assert.Equal(["1", "2", "3", "4"], await rig.Database.QueryAsync("SELECT id FROM t ORDER BY 1"));
-        Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/health/ready")).StatusCode);
-        Assert.Contains("records_total{pipe=\"p\",topic=\"in\"} 4", await http.GetStringAsync("/metrics"), StringComparison.Ordinal);
+        await pipe.UntilAsync(async () => await pipe.GetAsync("/health/ready") == "200 The pipe is healthy.");
+        Assert.Contains("records_total{pipe=\"p\",topic=\"in\"} 4", await pipe.GetAsync("/metrics"));
+        Assert.Contains("in-0 is no longer blocked.", pipe.Errors);
+        await pipe.StopAsync();
+        Assert.Equal("""{"pipe":"p","kind":"to-postgres","state":"stopped","lag":0,"lagBytes":null}""", await rig.ListAsync());
     }
 
     [Fact]
@@ -50,6 +48,7 @@ public sealed partial class BadRecordTests
 
         await pipe.SaysAsync("offset 0 of in");
 
+        Assert.Contains("With --dead-letters, it would set the record aside.", pipe.Errors);
         Assert.Empty(await rig.ReadRowsAsync());
     }
 
@@ -60,8 +59,10 @@ public sealed partial class BadRecordTests
         string[] other = ["pipe", "to-postgres", "q", "--database", rig.Database.Url, "--topic", "in", "--table", "other"];
         await rig.SendAsync("{'id':1}", "{'id':2,'code':'long'}", "{'id':3}", "not JSON", "{'id':5,'code':'longer'}", "{'id':6}");
 
-        await rig.CatchUpAsync("--dead-letters");
+        ProgramResult result = await rig.CatchUpAsync("--dead-letters");
 
+        Assert.Contains("in\t3\t3\t0", result.Out);
+        Assert.Single(result.Error.Split('\n'), static line => line.Contains("goes to the dead letters"));
         Assert.Equal(["1|NULL", "3|NULL", "6|NULL"], await rig.ReadRowsAsync());
         var letters = await rig.Cluster.Topic("in.p.DLT").ReadAsync<string>();
         Assert.Equal(["1", "3", "4"], letters.Select(static letter => letter.Headers.GetString("sluice-original-offset")).Order());
@@ -155,9 +156,54 @@ public sealed partial class BadRecordTests
         Assert.Equal(["1|NULL"], await rig.ReadRowsAsync());
     }
 
-    [GeneratedRegex(@"http://[\d.:]+")]
-    private static partial Regex Address();
+    [Theory]
+    [InlineData("21000", true)]
+    [InlineData("22000", true)]
+    [InlineData("23000", true)]
+    [InlineData("54000", true)]
+    [InlineData("P0001", true)]
+    [InlineData("42501", false)]
+    public async Task Only_a_record_that_is_itself_at_fault_becomes_a_dead_letter(string state, bool isAtFault)
+    {
+        await using SinkRig rig = await StartAsync($"""
+            {Table}; CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE SQLSTATE ''{state}''; END';
+            CREATE TRIGGER refuse BEFORE INSERT ON t FOR EACH ROW WHEN (NEW.id = 2) EXECUTE FUNCTION refuse()
+            """);
+        await rig.SendAsync("{'id':1}", "{'id':2}");
+        await using RunningPipe pipe = rig.Start("--dead-letters");
 
-    private static async Task<string> ListAsync(SinkRig rig) =>
-        (await RunningPipe.ExpectAsync(rig.Cluster, ["pipe", "list", "-o", "jsonl"], 0)).Out.Trim();
+        await pipe.SaysAsync($"({state})");
+
+        Assert.Contains($"offset 1 of in-0 {(isAtFault ? "goes to the dead letters" : "can't be stored")}", pipe.Errors);
+        Assert.DoesNotContain("With --dead-letters", pipe.Errors);
+    }
+
+    [Fact]
+    public async Task A_dead_letter_keeps_its_key_and_its_place_and_the_records_of_other_partitions_are_stored_once()
+    {
+        await using SinkRig rig = await StartAsync("CREATE TABLE t (v int CHECK (v <> 4))", partitions: 2);
+        await rig.SendAsync("{'v':1}", "{'v':2}");
+        await rig.SendAsync(1, (null, "{'v':3}"), ("key", "{'v':4}"), (null, "{'v':5}"));
+
+        await rig.CatchUpAsync("--dead-letters");
+
+        Assert.Equal(["1", "2", "3", "5"], await rig.ReadRowsAsync());
+        Assert.Equal(["2", "3"], await rig.ReadOffsetsAsync());
+        var letter = Assert.Single(await rig.Cluster.Topic("in.p.DLT").ReadAsync<string>());
+        Assert.Equal(("key", """{"v":4}"""), (letter.Key, letter.Value));
+        await RunningPipe.ExpectAsync(rig.Cluster, ["dlt", "show", "in.p.DLT"], 0, "public.t refuses it");
+    }
+
+    [Fact]
+    public async Task A_pipe_that_must_catch_up_gives_up_when_a_record_blocks_it_for_too_long()
+    {
+        await using SinkRig rig = await StartAsync(Table);
+        await rig.SendAsync("{'id':1}", "not JSON");
+        await using RunningPipe pipe = rig.Start("--until-caught-up", "--timeout", "10m", "--interval", "10m");
+        await Until.TrueAsync(() => pipe.Errors.Contains("The partition waits"));
+
+        await pipe.UntilAsync(() => Task.FromResult(pipe.Errors.Contains("stuck")), TimeSpan.FromMinutes(10));
+
+        await pipe.EndsAsync(6, "stuck for 10 min", "The record at offset 1 of in-0 can't be stored.\n  The same command", "in\t1\t0\t1");
+    }
 }

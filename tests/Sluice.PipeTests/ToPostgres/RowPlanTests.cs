@@ -1,5 +1,6 @@
 using System.Text;
 using Sluice.Operations.Records;
+using Sluice.Operations.Schemas;
 using Sluice.Pipes.Sinks;
 using Sluice.Pipes.ToPostgres;
 using Xunit;
@@ -56,6 +57,151 @@ public sealed class RowPlanTests
         Assert.Equal(0, reader.Batch.Count);
     }
 
+    [Theory]
+    [InlineData("'PLACEHOLDER'", 'u', null, "Update 1")]
+    [InlineData("['PLACEHOLDER']", 'c', null, "Update 1")]
+    [InlineData("'X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=='", 'u', null, "Update 1")]
+    [InlineData("'PLACEHOLDER'", 'u', "['v']", "Update 1")]
+    [InlineData("'PLACEHOLDER'", 'u', "['other']", "Write 1 PLACEHOLDER")]
+    [InlineData("'PLACEHOLDER'", 'u', "[]", "Write 1 PLACEHOLDER")]
+    [InlineData("'PLACEHOLDER'", 'r', null, "Write 1 PLACEHOLDER")]
+    [InlineData("['PLACEHOLDER',1]", 'u', null, "Write 1 ['PLACEHOLDER',1]")]
+    [InlineData("['a']", 'u', null, "Write 1 ['a']")]
+    public void A_placeholder_counts_in_a_change_unless_the_header_leaves_its_field_out(
+        string value, char operation, string? header, string plan)
+    {
+        const string Placeholder = "__debezium_unavailable_value";
+        var reader = new RowReader(CreateTable(ignoresOrder: true), ignoresUnknownFields: false);
+
+        Assert.Null(Add(reader, Change(operation, $"{{'v':{value.Replace("PLACEHOLDER", Placeholder)},'id':1}}"), header: header));
+
+        Assert.Equal(plan, Show(reader).Replace(Placeholder, "PLACEHOLDER"));
+    }
+
+    [Theory]
+    [InlineData("Text", "'a\\u00e9'", "aé")]
+    [InlineData("Text", "{'string':'a'}", "{'string':'a'}")]
+    [InlineData("Text avro", "{'string':'a'}", "a")]
+    [InlineData("Text avro", "{'string':'a','b':1}", "{'string':'a','b':1}")]
+    [InlineData("Text avro", "{'string':1}", "{'string':1}")]
+    [InlineData("Text avro", "{'other':'a'}", "{'other':'a'}")]
+    [InlineData("Text avro", "['string']", "['string']")]
+    [InlineData("Text[] avro", "[{'string':'a'},'b']", "{'a';'b'}")]
+    [InlineData("Text[]", "[[1,null],['\\\\']]", "{{'1';NULL};{'\\\\'}}")]
+    [InlineData("Text[]", "'{a}'", "{a}")]
+    [InlineData("Json", "'1'", "'1'")]
+    [InlineData("Json", "null", "null")]
+    [InlineData("Json[]", "null", "")]
+    [InlineData("Json[]", "[[1],'a']", "{'[1]';'\\'a\\''}")]
+    [InlineData("Json avro", "'1'", "1")]
+    [InlineData("Json[] avro", "[['1']]", "{{'1'}}")]
+    [InlineData("Composite[]", "[{'a':1}]", "[{'a':1}]")]
+    [InlineData("Bytes", "'/wA='", "\\xFF00")]
+    [InlineData("Bytes avro", "'ÿ\\u0000'", "\\xFF00")]
+    [InlineData("Bytes avro", "'Ā'", null)]
+    [InlineData("Bytes", "'?'", null)]
+    [InlineData("Bytes", "1", null)]
+    public void A_value_becomes_the_text_from_which_its_column_is_read(string type, string value, string? text)
+    {
+        TargetTable table = CreateTable(ignoresOrder: true);
+        table.Columns[1] = table.Columns[1] with
+        {
+            Kind = Enum.Parse<ColumnKind>(type.Split('[', ' ')[0]), Delimiter = type.Contains('[') ? ';' : null,
+        };
+        var reader = new RowReader(table, ignoresUnknownFields: false);
+
+        Refusal? refusal = Add(reader, Change('c', $"{{'v':{value},'id':1}}"), isAvro: type.EndsWith("avro"));
+
+        Assert.Equal(text is null ? "The column \"v\" takes a string in base64." : $"Write 1 {text}", refusal?.Reason ?? Show(reader));
+    }
+
+    [Theory]
+    [InlineData("{'V':'a'}", " {'other':[1],'ID':7} ", "Write 7 a")]
+    [InlineData("{'id':1}", "7", "Write 1 ")]
+    [InlineData("{'v':'a'}", "'7'", "Write 7 a")]
+    [InlineData(null, "7", "Delete 7")]
+    [InlineData(null, "{'v':7}", "BadRecord It deletes a row, but its key lacks the primary key of t: \"id\".")]
+    [InlineData(null, null, "BadRecord It deletes a row")]
+    [InlineData(null, "'7' '8'", "BadRecord It is not valid JSON.")]
+    [InlineData("{'op':'d','before':{'id':1,'v':2}}", "7", "Delete 1")]
+    [InlineData("{'op':'d','before':null,'source':{'table':'t'}}", "7", "Delete 7")]
+    [InlineData("{'op':'u','before':{'id':7},'after':{'v':'a'}}", "7", "Write 7 a")]
+    [InlineData("{'op':'c','before':{'id':6},'after':{'v':'a'}}", "7", "Write 7 a")]
+    [InlineData("{'op':'u','before':{'id':7},'after':null}", "7", "Blocks Its value is not a JSON object.")]
+    [InlineData("{'op':'u','after':{'v':'__debezium_unavailable_value'}}", null, "Blocks It lacks a column of the primary key")]
+    [InlineData("{'op':'d','source':{'table':'t'}}", "7", "BadRecord t has no column for the field \"op\".")]
+    [InlineData("{'op':'c','before':null,'source':{'table':'t'}}", "7", "BadRecord t has no column")]
+    [InlineData("{'op':'t','source':'table'}", "7", "BadRecord t has no column")]
+    [InlineData("{'op':'x','after':{'id':1}}", "7", "BadRecord t has no column")]
+    public void A_row_is_found_by_the_value_or_else_by_the_key_of_its_record(string? value, string? key, string result)
+    {
+        var reader = new RowReader(CreateTable(ignoresOrder: true), ignoresUnknownFields: false);
+
+        Refusal? refusal = Add(reader, value, key);
+
+        if (refusal is null) Assert.Equal(result, Show(reader));
+        else Assert.StartsWith(result, $"{refusal.Kind} {refusal.Reason}");
+    }
+
+    [Theory]
+    [InlineData(null, "A tombstone needs")]
+    [InlineData("{'op':'d','before':{'id':1}}", "A delete needs")]
+    [InlineData("{'op':'u','after':{'id':1}}", "An update needs")]
+    [InlineData("{'op':'c','after':{'v':'__debezium_unavailable_value'}}", "An update needs")]
+    public void A_table_without_a_primary_key_only_takes_new_rows(string? value, string reason)
+    {
+        TargetColumn[] columns = [.. CreateTable(ignoresOrder: true).Columns.Select(static column => column with { IsKey = false })];
+        var reader = new RowReader(new("t", "public", "", columns) { IgnoresOrder = true, ForeignKeys = [] }, ignoresUnknownFields: false);
+
+        Assert.StartsWith(reason, Add(reader, value, "1")?.Reason);
+    }
+
+    [Theory]
+    [InlineData("integer", "\"-7\"", true)]
+    [InlineData("bigint", "ann", false)]
+    [InlineData("smallint", "\0\u0007", true)]
+    [InlineData("uuid", "\"00000000-0000-0000-0000-000000000001\"", true)]
+    [InlineData("uuid", "7", false)]
+    [InlineData("text", "7", true)]
+    public void A_bare_key_may_be_the_value_of_a_column_only_if_it_has_the_columns_type(string type, string key, bool mayHold) =>
+        Assert.Equal(mayHold, (CreateTable(ignoresOrder: true).Columns[0] with { Type = type }).MayHold(Encoding.UTF8.GetBytes(key)));
+
+    [Theory]
+    [InlineData(true, "Update 1,2; Delete 1,2")]
+    [InlineData(false, "Update 1; Update 2; Delete 1,2")]
+    public void A_tombstone_does_not_repeat_its_delete_and_updates_share_a_statement_only_in_any_order(bool ignoresOrder, string plan)
+    {
+        var reader = new RowReader(CreateTable(ignoresOrder), ignoresUnknownFields: false);
+        foreach (int id in (int[])[1, 2]) Add(reader, Change('u', $"{{'id':{id},'v':'__debezium_unavailable_value'}}"));
+        foreach (int id in (int[])[1, 2])
+        {
+            Add(reader, Change('d', null, $"{{'id':{id}}}"));
+            Add(reader, value: null, $"{id}");
+        }
+
+        Assert.Equal(plan, Show(reader));
+    }
+
+    [Fact]
+    public void A_batch_counts_its_bytes_and_knows_of_its_changes_until_it_is_cleared()
+    {
+        var reader = new RowReader(CreateTable(ignoresOrder: true), ignoresUnknownFields: false);
+        Add(reader, "{'id':1}", "key");
+        Assert.Equal((11, false), (reader.Bytes, reader.HasChanges));
+        Add(reader, Changes[0]);
+        Add(reader, "{'id':2}");
+        Assert.True(reader.HasChanges);
+
+        reader.Clear();
+
+        Assert.Equal((0, 0, false, true), (reader.Batch.Count, reader.Bytes, reader.HasChanges, reader.HasSeenChanges));
+    }
+
+    [Fact]
+    public void The_name_of_an_unknown_field_is_cut_short() => Assert.Contains(
+        $"\"{new string('x', 100)}…\"",
+        Add(new RowReader(CreateTable(ignoresOrder: true), ignoresUnknownFields: false), $"{{'{new string('x', 101)}':1}}")?.Reason);
+
     [Fact]
     public void An_array_with_endless_dimensions_is_refused()
     {
@@ -81,15 +227,27 @@ public sealed class RowPlanTests
     {
         var reader = new RowReader(CreateTable(ignoresOrder), ignoresUnknownFields: false);
         foreach (string value in values) Assert.Null(Add(reader, value));
+        return Show(reader);
+    }
+
+    private static string Show(RowReader reader)
+    {
         return string.Join("; ", reader.Batch.Plan().Select(static statement =>
-            string.Join(' ', statement.Columns.Select(Format).Prepend($"{statement.Shape.Action}"))));
+            string.Join(' ', statement.Columns.Select(Format).Prepend($"{statement.Shape.Action}")))).Replace('"', '\'');
 
         static string Format(ReadOnlyMemory<byte>?[] cells) =>
             string.Join(',', cells.Select(static cell => Encoding.UTF8.GetString(cell.GetValueOrDefault().Span)));
     }
 
-    private static Refusal? Add(RowReader reader, string value) => reader.Add(
-        DecodedRecord.AsStored(new StoredRecord { KeyIsNull = true, Value = Encoding.UTF8.GetBytes(value.Replace('\'', '"')) }), 1);
+    private static Refusal? Add(RowReader reader, string? value, string? key = null, string? header = null, bool isAvro = false)
+    {
+        Headers headers = header is null ? [] : new Headers().Add("sluice-unavailable-columns", Encode(header));
+        var stored = new StoredRecord { Key = Encode(key), Headers = new(headers) };
+        DecodedField? avro = isAvro ? new() { Schema = LocalSchema.Parse("a.avsc", "\"int\"", _ => null, () => []).Parsed } : null;
+        return reader.Add(new(stored, new(stored.Key, key is null), new(Encode(value), value is null) { BySchema = avro }), 1);
+
+        static byte[] Encode(string? json) => Encoding.UTF8.GetBytes(json?.Replace('\'', '"') ?? "");
+    }
 
     private static TargetTable CreateTable(bool ignoresOrder)
     {

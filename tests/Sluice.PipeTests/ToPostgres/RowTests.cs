@@ -4,7 +4,6 @@ using static Sluice.PipeTests.ToPostgres.SinkRig;
 namespace Sluice.PipeTests.ToPostgres;
 
 /// <summary>What records become in a table.</summary>
-[Trait("Category", "Slow")]
 public sealed class RowTests
 {
     [Fact]
@@ -98,7 +97,7 @@ public sealed class RowTests
         ProgramResult result = await rig.CatchUpAsync("-o", "jsonl");
 
         Assert.Equal(["1", "1", "2"], await rig.ReadRowsAsync());
-        Assert.Equal(["2", "4"], await rig.ReadOffsetsAsync());
+        Assert.Equal(["2|0", "4|0"], await rig.Database.QueryAsync("SELECT next_offset, leader_epoch FROM sluice_pipe_offsets ORDER BY 1"));
         Assert.Equal("""{"topic":"in","records":1,"deadLetters":0,"lag":0}""", result.Out.Trim());
     }
 
@@ -192,6 +191,36 @@ public sealed class RowTests
         await rig.CatchUpAsync("--value-schema-file", folder["row.proto"]);
 
         Assert.Equal(["5|0|"], await rig.ReadRowsAsync());
+    }
+
+    [Theory]
+    [InlineData(3100, 1)]
+    public async Task A_backlog_is_stored_in_several_transactions(int records, int bytes)
+    {
+        await using SinkRig rig = await StartAsync("CREATE TABLE t (v text)");
+        await rig.SendAsync([.. Enumerable.Repeat($"{{'v':'{new string('x', bytes)}'}}", records)]);
+
+        await rig.CatchUpAsync();
+
+        Assert.Equal([$"{records}|t"], await rig.Database.QueryAsync("SELECT count(*), count(DISTINCT xmin::text) > 1 FROM t"));
+    }
+
+    [Theory]
+    [InlineData("id int PRIMARY KEY", "{'id':1}", "{'id':1}", "1")]
+    [InlineData("id numeric PRIMARY KEY, v int", "{'id':1.0,'v':1}", "{'id':1.00,'v':2}", "1.0|2")]
+    [InlineData("a int, b int, v int, PRIMARY KEY (a, b)", "{'a':1,'b':11,'v':1}", "{'a':11,'b':1,'v':2}", "1|11|1", "11|1|2")]
+    [InlineData("id int PRIMARY KEY, n serial", "{'id':1,'n':7}", "{'id':1,'n':8}", "1|8")]
+    [InlineData("id int PRIMARY KEY, n serial", "{'id':1,'n':7}", "{'id':1}", "1|7")]
+    [InlineData("id int DEFAULT 5", "{}", "{}", "5", "5")]
+    public async Task A_second_change_replaces_the_first_only_if_the_table_takes_their_keys_for_equal(
+        string columns, string first, string second, params string[] rows)
+    {
+        await using SinkRig rig = await StartAsync($"CREATE TABLE t ({columns})");
+        await rig.SendAsync(Change('c', first), Change('c', second));
+
+        await rig.CatchUpAsync();
+
+        Assert.Equal(rows, await rig.ReadRowsAsync());
     }
 
     [Fact]

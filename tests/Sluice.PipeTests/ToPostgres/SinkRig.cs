@@ -54,6 +54,8 @@ internal sealed class SinkRig(TestCluster cluster, TestDatabase database) : IAsy
 
     public Task<string[]> ReadOffsetsAsync() => database.QueryAsync("SELECT next_offset FROM sluice_pipe_offsets ORDER BY partition");
 
+    public async Task<string> ListAsync() => (await RunningPipe.ExpectAsync(cluster, ["pipe", "list", "-o", "jsonl"], 0)).Out.Trim();
+
     public Task WaitForRowsAsync(RunningPipe pipe, params string[] rows) =>
         pipe.UntilAsync(async () => (await ReadRowsAsync()).SequenceEqual(rows));
 
@@ -61,6 +63,7 @@ internal sealed class SinkRig(TestCluster cluster, TestDatabase database) : IAsy
     {
         await Client.DisposeAsync();
         await cluster.DisposeAsync();
+        await database.DisposeAsync();
     }
 
     private static byte[]? ToJson(string? text) => text is null ? null : Encoding.UTF8.GetBytes(text.Replace('\'', '"'));
