@@ -37,6 +37,23 @@ public class Crc32CTests
             Assert.Equal(whole, Crc32C.Append(Crc32C.Compute(bytes.AsSpan(0, cut)), bytes.AsSpan(cut)));
     }
 
+    [Fact]
+    public void Any_one_wrong_bit_is_corrected_and_two_change_nothing()
+    {
+        byte[] right = [.. "123456789"u8];
+        for (int bit = 0; bit < 8 * right.Length; bit++)
+        {
+            byte[] bytes = [.. right];
+            bytes[bit / 8] ^= (byte)(1 << (bit % 8));
+            Assert.True(Crc32C.TryCorrectOneBit(bytes, Crc32C.Compute(right)));
+            Assert.Equal(right, bytes);
+        }
+
+        byte[] twice = [.. "023456788"u8];
+        Assert.False(Crc32C.TryCorrectOneBit(twice, Crc32C.Compute(right)));
+        Assert.Equal("023456788"u8, twice);
+    }
+
     private static uint Bitwise(ReadOnlySpan<byte> bytes)
     {
         uint crc = uint.MaxValue;

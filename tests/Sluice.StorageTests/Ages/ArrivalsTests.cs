@@ -64,6 +64,55 @@ public sealed class ArrivalsTests
         Assert.All(Enumerable.Range(0, Segments), i => Assert.InRange(_arrivals.AgeMs(i + 1), (Segments - i) * 990, (Segments - i) * 1000));
     }
 
+    [Fact]
+    public void Deleted_records_lose_their_marks_and_an_empty_log_has_no_age()
+    {
+        Assert.Equal(0, _arrivals.AgeMs(1));
+        Append(0, 10, thenMs: 1);
+        Append(10, 20, thenMs: 1);
+        Assert.Equal([new(20, 1)], _arrivals.List(10));
+        Assert.Empty(_arrivals.List(20));
+
+        _arrivals.Note(20, 30, ageMs: 0, logStartOffset: 10);
+
+        Assert.Equal([new(20, 1), new(30, 0)], _arrivals.List(0));
+    }
+
+    [Theory]
+    [InlineData(Arrivals.StoreIntervalMs, false)]
+    [InlineData(Arrivals.StoreIntervalMs + 1, true)]
+    public void A_copy_must_be_stored_at_once_only_if_a_crash_would_take_more_age_than_usual(long ageMs, bool isInherited)
+    {
+        _arrivals.Note(0, 10, ageMs, logStartOffset: 0);
+        Append(10, 20, thenMs: 0);
+        _arrivals.Truncate(20);
+
+        Assert.Equal((isInherited, false), (_arrivals.HasInherited, _arrivals.IsCut));
+    }
+
+    [Fact]
+    public void Restored_ages_replace_all_others_and_an_unknown_age_stays_unknown()
+    {
+        Append(0, 50, thenMs: 0);
+
+        _arrivals.Restore([new(10, long.MaxValue), new(20, 7), new(20, 0)], logEndOffset: 50);
+        _time.AdvanceMs(1);
+
+        Assert.Equal([new(10, RecordAge.UnknownMs), new(20, 8)], _arrivals.List(0));
+        Assert.Equal(RecordAge.UnknownMs, _arrivals.AgeMs(10));
+    }
+
+    [Theory]
+    [InlineData(256, 256)]
+    [InlineData(257, 3)]
+    [InlineData(510, 256)]
+    public void From_257_marks_on_those_go_that_arrived_together_long_ago(int segments, int marks)
+    {
+        for (int i = 0; i < segments; i++) Append(i, i + 1, thenMs: i == 255 ? 256 : 0);
+
+        Assert.Equal((marks, 1), (_arrivals.List(0).Length, _arrivals.List(0)[0].EndOffset));
+    }
+
     private void Append(long baseOffset, long endOffset, long thenMs)
     {
         _arrivals.Note(baseOffset, endOffset, ageMs: 0, logStartOffset: 0);

@@ -1,5 +1,8 @@
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Corruption;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Logs;
+using Sluice.Tests.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Checkpoints;
@@ -122,5 +125,35 @@ public sealed class PartitionFilesTests
         var marker = new CleanShutdownFile(_disk, "/d");
         Assert.True(marker.Exists);
         Assert.Equal(-1, marker.ReadBrokerEpoch());
+    }
+
+    [Theory]
+    [InlineData(0, 0, false)]
+    [InlineData(1, 0, true)]
+    [InlineData(0x3FF, 0x3FF, true)]
+    [InlineData(0x3FF, 0x7FF, false)]
+    public void A_topic_id_with_up_to_twenty_wrong_bits_is_no_other_topic(ulong high, ulong low, bool isMisspelt) =>
+        Assert.Equal(isMisspelt, TopicIdRepair.IsMisspelt(new Uuid(high, low), Uuid.Zero));
+
+    [Theory]
+    [InlineData(true, false, 0, true)]
+    [InlineData(false, false, 0, false)]
+    [InlineData(true, true, 0, false)]
+    [InlineData(true, false, 1, false)]
+    public void A_topic_id_whose_flush_may_have_failed_is_written_again(bool flushes, bool isClean, long recoveryPoint, bool isWritten)
+    {
+        using var fixture = new LogFixture();
+        fixture.AppendOk(new Batch());
+        string path = fixture.Log.State.TopicIdPath;
+        byte[] before = fixture.ReadFile(path);
+        fixture.Log.Close(isClean);
+        var writes = new NthOperationFault(DiskOperationKind.Write, 0, default, path);
+        fixture.Memory.Faults = writes;
+        var opening = new LogOpenState(LogFixture.TopicId, isClean, recoveryPoint, 0, 0) { FlushesRecovered = flushes };
+
+        PartitionLog.Open(fixture.Directory, LogFixture.Name, fixture.Settings, opening, LogFixture.Now).Dispose();
+
+        Assert.Equal(isWritten, writes.Seen > 0);
+        Assert.Equal(before, fixture.ReadFile(path));
     }
 }

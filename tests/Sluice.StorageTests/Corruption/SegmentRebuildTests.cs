@@ -383,6 +383,26 @@ public sealed class SegmentRebuildTests
         Assert.Equal(rebuilt, replica.ReadBatches());
     }
 
+    [Fact]
+    public void A_split_takes_only_its_own_segment_out_of_the_inventory()
+    {
+        using var replica = new TestReplica("0|1|2 3 4 5 6 7|8|9", isListed: true);
+        replica.Log.Settings = replica.Log.Settings with { SegmentBytes = 2 * BatchBytes };
+        replica.Shorten(2, 0);
+        replica.Survey(2);
+        replica.State.Segments[2].Listed = null;
+        using SegmentRebuild rebuild = replica.BeginRebuild()!;
+        while (Advance(rebuild) == RebuildStep.NeedsRecords)
+            Assert.True(rebuild.Offer(Fetch(Peer, rebuild.Wanted.FirstOffset, 1), believesGaps: false, committedEnd: 0));
+        ListedSegment?[] before = [replica.State.Segments[1].Listed, replica.State.Segments[3].Listed];
+
+        Assert.True(rebuild.Replace(Now));
+
+        Assert.Equal(6, replica.State.Segments.Count);
+        Assert.Equal(before, [replica.State.Segments[1].Listed, replica.State.Segments[4].Listed]);
+        Assert.DoesNotContain(null, before);
+    }
+
     private static SegmentRebuild Answered(TestReplica replica)
     {
         SegmentRebuild rebuild = replica.BeginRebuild()!;

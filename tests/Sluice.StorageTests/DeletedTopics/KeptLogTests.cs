@@ -136,6 +136,27 @@ public sealed class KeptLogTests : IDisposable
         Assert.Equal(new(default, hasCheckpoint, recoveryPoint, 2, 9, 4), file.Complete(new(default, true, 1, 1, 9, 1), hasCheckpoint));
     }
 
+    [Theory]
+    [InlineData("", 5, 5, true)]
+    [InlineData("", 5, 4, false)]
+    [InlineData("", 0, 0, true)]
+    [InlineData("new", 0, 0, false)]
+    [InlineData("new", 0, 1, true)]
+    [InlineData("corrupt", 5, 5, false)]
+    [InlineData("has lost records", 5, 5, false)]
+    [InlineData("may lack writes", 5, 5, false)]
+    [InlineData("old copy", 5, 5, false)]
+    public void A_log_is_intact_only_if_nothing_casts_doubt_on_it(string doubt, long expectedEnd, long end, bool isIntact)
+    {
+        var history = new LogHistory
+        {
+            ExpectedEnd = expectedEnd, IsNew = doubt == "new", HasLostRecords = doubt == "has lost records",
+            MayLackWrites = doubt == "may lack writes", IsOldCopy = doubt == "old copy",
+        };
+
+        Assert.Equal(isIntact, history.IsIntact(end, isDamaged: doubt == "corrupt"));
+    }
+
     public void Dispose() => _fixture.Dispose();
 
     private PartitionLog? Open(KeptLog kept, bool isOnlyReplica = false) =>

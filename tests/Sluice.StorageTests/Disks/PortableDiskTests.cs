@@ -65,4 +65,15 @@ public sealed class PortableDiskTests : FileSystemConformance
         Disk.DeleteDirectory($"{Root}/aux.events-0.1-delete");
         Assert.Empty(Disk.List(Root));
     }
+
+    [Fact]
+    public void New_folders_and_files_are_closed_to_others()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such modes.");
+        if (OperatingSystem.IsWindows()) return;
+        Disk.CreateDirectory($"{Root}/folder");
+        Disk.Open($"{Root}/file", DiskOpenMode.CreateNew).Dispose();
+
+        Assert.Equal(default, (File.GetUnixFileMode($"{Root}/folder") | File.GetUnixFileMode($"{Root}/file")) & UnixFileMode.OtherRead);
+    }
 }

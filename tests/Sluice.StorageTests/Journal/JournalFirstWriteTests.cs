@@ -18,9 +18,7 @@ public sealed class JournalFirstWriteTests : JournaledLog
     [InlineData("roll", 100)]
     public void The_first_records_of_a_new_folder_outlast_a_power_cut_with_their_topic_id(string next, int minFoldersToFlushAll)
     {
-        Log.RenameForDeletion(delayMs: 0);
-        Log.Dispose();
-        Fixture.Open();
+        BeginNewFolder();
         Disk.MinFoldersToFlushAll = minFoldersToFlushAll;
         Share("x");
         Share("y");
@@ -45,9 +43,7 @@ public sealed class JournalFirstWriteTests : JournaledLog
     [Fact]
     public void A_new_folder_that_was_flushed_since_is_awaited_and_not_made_again()
     {
-        Log.RenameForDeletion(delayMs: 0);
-        Log.Dispose();
-        Fixture.Open();
+        BeginNewFolder();
         Share("x");
         using var started = new LogFixture(disk: CutPower());
         started.Directory.HighWatermarks.Write([new(LogFixture.Name, 1)]);
@@ -61,9 +57,7 @@ public sealed class JournalFirstWriteTests : JournaledLog
     [Fact]
     public void A_new_folder_that_is_lost_after_a_roll_does_not_come_back_with_only_its_first_segment()
     {
-        Log.RenameForDeletion(delayMs: 0);
-        Log.Dispose();
-        Fixture.Open();
+        BeginNewFolder();
         Share("x");
         Log.Roll(Now);
         MemoryDisk disk = CutPower();
@@ -76,9 +70,7 @@ public sealed class JournalFirstWriteTests : JournaledLog
     [Fact]
     public void A_new_folder_that_was_deleted_does_not_come_back()
     {
-        Log.RenameForDeletion(delayMs: 0);
-        Log.Dispose();
-        Fixture.Open();
+        BeginNewFolder();
         Share("x");
 
         Log.RenameForDeletion(delayMs: 0);
@@ -133,5 +125,75 @@ public sealed class JournalFirstWriteTests : JournaledLog
         Append(Fixture, 'e');
 
         Assert.Null(LogTail.Of(Log.State));
+    }
+
+    [Fact]
+    public void An_entry_names_only_an_epoch_that_has_records_and_is_not_in_the_checkpoint_yet()
+    {
+        Assert.Equal(JournalEntry.NoEpoch, LogTail.Of(Log.State)!.Value.Epoch);
+        Append(Fixture, 'd');
+        Assert.Equal(JournalEntry.NoEpoch, LogTail.Of(Log.State)!.Value.Epoch);
+
+        Log.State.Epochs.Assign(5, 4);
+
+        Assert.Equal(new EpochEntry(0, 0), LogTail.Of(Log.State)!.Value.Epoch);
+        Share("");
+        Assert.Equal(JournalEntry.NoEpoch, LogTail.Of(Log.State)!.Value.Epoch);
+    }
+
+    [Theory]
+    [InlineData("0:0", "0:0 3:3")]
+    [InlineData("0:0 1:4", "0:0 3:3")]
+    [InlineData("0:0 3:3 5:5", "0:0 3:3 5:5")]
+    [InlineData("", "")]
+    public void A_replay_corrects_the_checkpoint_of_epochs_only_where_an_entry_contradicts_it(string before, string after)
+    {
+        Log.Append([new Batch { Count = 2 }.Append()], 3, AppendOrigin.Client, Now);
+        Share("");
+        using var started = new LogFixture(disk: CutPower());
+        var file = new LeaderEpochCheckpointFile(started.Disk, Log.State.EpochFile.Path);
+        file.Write([.. before.Chunk(4).Select(static one => new EpochEntry(one[0] - '0', one[2] - '0'))]);
+
+        new JournalReplay(started.Directory).Run();
+
+        Assert.Equal(after, string.Join(' ', file.Read().Select(static one => $"{one.Epoch}:{one.StartOffset}")));
+    }
+
+    /// <summary>The first flush of the segment only collects old errors.</summary>
+    [Theory]
+    [InlineData("records", 100, 2, 0, 0)]
+    [InlineData("epoch", 100, 2, 0, 1)]
+    [InlineData("folder", 100, 2, 1, 1)]
+    [InlineData("folder", 1, 1, 0, 0)]
+    public void A_replay_flushes_only_what_its_entries_stand_in_for(
+        string news, int minFoldersToFlushAll, int segment, int topicId, int folder)
+    {
+        if (news == "folder") BeginNewFolder();
+        if (news == "epoch") Log.Append([new Batch().Append()], 3, AppendOrigin.Client, Now);
+        Share(news == "epoch" ? "" : "x");
+        Log.State.SaveEpochs();
+        using var started = new LogFixture(disk: Disk.CrashImage(CrashPolicies.KeepAll));
+        started.Memory.MinFoldersToFlushAll = minFoldersToFlushAll;
+
+        List<DiskOperation> done = Watch(started.Memory, new JournalReplay(started.Directory).Run);
+
+        done.RemoveAll(static one => one.Kind is not (DiskOperationKind.Flush or DiskOperationKind.SyncDirectory));
+        Assert.Equal([segment, topicId, folder, 2], ((string[])[SegmentPath, Log.State.TopicIdPath, Fixture.Path, Fixture.Root]).Select(
+            path => done.Count(one => one.Path == path)));
+        Assert.False(started.Memory.IsInUse(SegmentPath));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_empty_active_segment_shares_its_first_flush_only_after_a_clean_shutdown(bool isClean)
+    {
+        Log.Roll(Now);
+        if (isClean) Fixture.Reopen();
+        else Fixture.Recover(recoveryPoint: 3);
+
+        Append(Fixture, 'd');
+
+        Assert.Equal(isClean, LogTail.Of(Log.State) is not null);
     }
 }

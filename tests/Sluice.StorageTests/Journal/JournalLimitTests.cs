@@ -4,6 +4,7 @@ using Sluice.Storage.Journal;
 using Sluice.Storage.Recovery;
 using Sluice.Storage.Segments;
 using Sluice.Storage.Space;
+using Sluice.Tests.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Journal;
@@ -15,6 +16,7 @@ public sealed class JournalLimitTests : JournaledLog
     [InlineData(1, 0, true)]
     [InlineData(0, 0, false)]
     [InlineData(1, -1, false)]
+    [InlineData(1, int.MaxValue - 1, true)]
     [InlineData(1, int.MaxValue, false)]
     [InlineData(JournalEntry.MaxLength, 0, true)]
     [InlineData(JournalEntry.MaxLength + 1, 0, false)]
@@ -22,7 +24,7 @@ public sealed class JournalLimitTests : JournaledLog
     {
         var entry = new JournalEntry(new JournalAddress(1, "t-0", new Uuid(2, 3), 4), position, length, 5)
         {
-            Epoch = new(6, 7), IsFolderNew = true, FlushedBytes = 8, Checksum = 9,
+            Epoch = new(6, 7), IsFolderNew = position == 0, FlushedBytes = 8, Checksum = 9,
         };
         byte[] bytes = new byte[entry.BatchesAt];
 
@@ -218,5 +220,26 @@ public sealed class JournalLimitTests : JournaledLog
         tail.Ticket.LastFile!.AdmittedBytes = admitted;
 
         Assert.Equal((isFull, admits), (Journal.IsFull, Journal.TryAdmit(tail)));
+    }
+
+    [Fact]
+    public void A_tail_may_have_the_largest_size_of_an_entry()
+    {
+        int overhead = new Batch { ValueSize = 100_000 }.Bytes().Length - 100_000;
+        Fixture.AppendOk(new Batch { ValueSize = JournalEntry.MaxLength - overhead });
+
+        Assert.Equal(JournalEntry.MaxLength, LogTail.Of(Log.State)?.Length);
+    }
+
+    [Theory]
+    [InlineData(24 * (16 << 10), false)]
+    [InlineData((24 * (16 << 10)) - 1, true)]
+    public void The_journal_gives_way_when_its_files_would_have_less_than_sixteen_kilobytes(long freeBytes, bool lacksSpace)
+    {
+        Fixture.Directory.Space.Review(default);
+        Disk.CapacityBytes = Disk.UsedBytes + freeBytes;
+        Fixture.Directory.Space.Review(default);
+
+        Assert.Equal(lacksSpace, Journal.LacksSpace);
     }
 }

@@ -81,9 +81,7 @@ public sealed class JournalReplayTests : JournaledLog
     [Fact]
     public void A_new_folder_whose_first_entry_is_lost_gets_the_others_and_its_topic_id()
     {
-        Log.RenameForDeletion(delayMs: 0);
-        Log.Dispose();
-        Fixture.Open();
+        BeginNewFolder();
         Share("x");
         Share("y");
         MemoryDisk disk = CutPower();
@@ -330,6 +328,113 @@ public sealed class JournalReplayTests : JournaledLog
 
         Assert.Equal(("abc", 3), (Start(valid, out JournalReplay replay), replay.RecoveryPoints[LogFixture.Name]));
         Assert.Equal("a", Start(revoked));
+    }
+
+    /// <summary>Each entry has one batch: b and c.</summary>
+    [Theory]
+    [InlineData("b with a wrong epoch", true)]
+    [InlineData("c with a wrong epoch", true)]
+    [InlineData("b with a wrong value", true)]
+    [InlineData("a batch from before b to its end", false)]
+    [InlineData("a batch from b to beyond its end", false)]
+    public void Only_an_intact_batch_that_is_not_that_of_an_entry_stops_the_replay(string found, bool isReplayed)
+    {
+        byte[] whole = Fixture.ReadFile(SegmentPath), segment = [.. whole];
+        bool isBeyond = found.Contains("beyond", StringComparison.Ordinal);
+        int start = found[0] == 'c' ? 2 * BatchBytes : BatchBytes;
+        if (found.EndsWith("epoch", StringComparison.Ordinal)) segment[start + 15] ^= 1;
+        else if (isReplayed) segment[start + BatchBytes - 2] ^= 1;
+        else segment = [.. whole[..(isBeyond ? BatchBytes : 0)], .. new Batch { ValueSize = 10 + BatchBytes - 2 }.Bytes()];
+        using var started = new LogFixture(disk: CutPower());
+        started.WriteFile(SegmentPath, segment);
+
+        new JournalReplay(started.Directory).Run();
+
+        Assert.Equal(isReplayed ? whole : segment, started.ReadFile(SegmentPath));
+    }
+
+    [Fact]
+    public void A_corrupt_entry_takes_only_the_intact_batches_from_the_segment()
+    {
+        Share("def");
+        Share("g");
+        using var started = new LogFixture(disk: Disk.CrashImage(CrashPolicies.KeepAll));
+        started.Memory.FlipBit(JournalPath, (2 * JournalFile.SectorBytes) + HeaderBytes + BatchBytes - 2, bit: 0);
+        started.Memory.FlipBit(SegmentPath, (5 * BatchBytes) - 2, bit: 0);
+
+        new JournalReplay(started.Directory).Run();
+
+        Assert.Equal(Fixture.ReadFile(SegmentPath), started.ReadFile(SegmentPath));
+    }
+
+    [Fact]
+    public void An_entry_that_only_the_high_watermark_shows_to_be_flushed_is_corrupt_and_not_torn()
+    {
+        using var started = new LogFixture(disk: CutPower());
+        started.Directory.HighWatermarks.Write([new(LogFixture.Name, 3)]);
+        for (int bit = 0; bit < 2; bit++) started.Memory.FlipBit(JournalPath, JournalFile.SectorBytes + HeaderBytes + BatchBytes - 2, bit);
+        var replay = new JournalReplay(started.Directory);
+
+        replay.Run();
+
+        Assert.Equal([JournalPath], replay.CorruptFiles);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(3L)]
+    public void The_checkpoint_of_recovery_points_is_neither_begun_nor_written_in_vain(long? checkpointed)
+    {
+        using var started = new LogFixture(disk: CutPower());
+        if (checkpointed is { } offset) started.Directory.RecoveryPoints.Write([new(LogFixture.Name, offset)]);
+
+        List<DiskOperation> done = Watch(started.Memory, new JournalReplay(started.Directory).Run);
+
+        Assert.DoesNotContain(done, static one => one.Kind == DiskOperationKind.Rename);
+    }
+
+    [Fact]
+    public void A_journal_whose_entries_are_all_revoked_is_only_deleted()
+    {
+        Log.TruncateTo(1, Now);
+        using var started = new LogFixture(disk: CutPower());
+        started.Directory.CleanShutdown.Write(1);
+
+        List<DiskOperation> done = Watch(started.Memory, new JournalReplay(started.Directory).Run);
+
+        Assert.True(started.Directory.CleanShutdown.Exists);
+        Assert.Single(done, static one => one.Kind == DiskOperationKind.SyncDirectory);
+    }
+
+    [Theory]
+    [InlineData("denied")]
+    [InlineData("no topic id")]
+    public void A_journal_of_the_first_format_stays_while_a_replica_is_out_of_reach(string reason)
+    {
+        using var started = new LogFixture(disk: CutPowerOfFirstFormat());
+        started.Directory.HighWatermarks.Write([new(LogFixture.Name, 1)]);
+        if (reason != "denied") started.Disk.DeleteFile(Log.State.TopicIdPath);
+        var denial = new NthOperationFault(DiskOperationKind.List, 1, new(DiskFailure.Denied), started.Path, andAllLater: true);
+        if (reason == "denied") started.Memory.Faults = denial;
+        var replay = new JournalReplay(started.Directory);
+
+        replay.Run();
+
+        Assert.Equal((Fixture.Path, 1), (Assert.Single(replay.AwaitedFolders), Journals(started.Memory).Length));
+    }
+
+    [Theory]
+    [InlineData(true, false, true, 3)]
+    [InlineData(false, false, true, 1)]
+    [InlineData(true, true, true, 1)]
+    [InlineData(true, false, false, 1)]
+    public void The_high_watermark_proves_a_flush_only_for_an_only_replica_that_has_flushed(bool flushes, bool isNew, bool isOnly, long end)
+    {
+        using var started = new LogFixture(LogFixture.Flushing with { FlushBeforeAck = flushes }, CutPower());
+        InventoryId.Establish(started.Directory);
+        started.Directory.IsFlushingNew = isNew;
+
+        Assert.Equal(end, started.Open(clean: false, recoveryPoint: 1, highWatermark: 3, isOnlyReplica: isOnly).LogEndOffset);
     }
 
     /// <summary>Returns the disk as release 0.6.0 would have left it.</summary>

@@ -90,9 +90,7 @@ public sealed class JournalTests : JournaledLog
     [Fact]
     public void A_new_log_with_the_same_name_and_topic_id_gets_no_records_of_the_deleted_one()
     {
-        Log.RenameForDeletion(delayMs: 0);
-        Log.Dispose();
-        Fixture.Open();
+        BeginNewFolder();
         FlushAlone(Fixture, 'x');
 
         Assert.Equal("x", Start(CutPower()));

@@ -97,6 +97,26 @@ public abstract class JournaledLog : IDisposable
         log.CompleteFlush(work);
     }
 
+    private protected static List<DiskOperation> Watch(MemoryDisk disk, Action work)
+    {
+        List<DiskOperation> operations = [];
+        IDiskFaults? before = disk.Faults;
+        disk.Faults = new Watcher(operations.Add);
+        work();
+        disk.Faults = before;
+        return operations;
+    }
+
+    private protected List<DiskOperation> Watch(Action work) => Watch(Disk, work);
+
+    /// <summary>Replaces the log by one whose folder was never flushed.</summary>
+    private protected void BeginNewFolder()
+    {
+        Log.RenameForDeletion(delayMs: 0);
+        Log.Dispose();
+        Fixture.Open();
+    }
+
     private protected MemoryDisk CutPower() => Disk.CrashImage(CrashPolicies.LoseUnsynced);
 
     private protected LogTail Admit(char value)

@@ -40,6 +40,26 @@ public sealed class LegacyUnpackingTests
         Assert.False(inner.Read());
     }
 
+    [Fact]
+    public void Magic_0_needs_no_repair_with_another_codec()
+    {
+        using var packed = new BoundedBuffer(1000);
+        Assert.True(Codecs.Compress(CompressionType.Snappy, Codecs.DefaultLevel, LegacyMessages.Message(0, 3, 0, 0, [1]), packed));
+
+        Assert.Equal([(3, -1)], Unpack(LegacyMessages.Message(0, 3, (int)CompressionType.Snappy, 0, packed.Written.ToArray())));
+    }
+
+    [Theory]
+    [InlineData(6, 0)]
+    [InlineData(20, 1)]
+    public void A_value_that_is_too_short_or_cut_off_is_malformed(int valueBytes, int missingBytes)
+    {
+        using var scratch = new BoundedBuffer(1000);
+        byte[] message = LegacyMessages.Message(0, 3, (int)CompressionType.Lz4, 0, new byte[valueBytes]);
+
+        Assert.Equal(CodecStatus.Malformed, new LegacyMessage(message.AsSpan(..^missingBytes)).Unpack(scratch, out _));
+    }
+
     private static List<(long Offset, long TimestampMs)> Unpack(byte[] message)
     {
         // Callers use one buffer for many messages.

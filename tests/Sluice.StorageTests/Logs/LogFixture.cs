@@ -23,7 +23,7 @@ internal sealed class LogFixture : IDisposable
 
     public LogFixture(
         LogSettings? settings = null, IDisk? disk = null, string root = "/data", IndexBudget? indexes = null,
-        MemoryAccount? producers = null, long backlogBytes = 1 << 30)
+        MemoryAccount? producers = null, long backlogBytes = 1 << 30, AgeClock? ages = null)
     {
         Disk = disk ?? new MemoryDisk();
         Root = root;
@@ -36,7 +36,7 @@ internal sealed class LogFixture : IDisposable
         }
 
         Indexes = indexes ?? new IndexBudget(1 << 20);
-        Directory = OpenDirectory(producers ?? MemoryAccount.Fixed(), backlogBytes);
+        Directory = OpenDirectory(producers ?? MemoryAccount.Fixed(), backlogBytes, ages);
     }
 
     public IDisk Disk { get; }
@@ -166,14 +166,14 @@ internal sealed class LogFixture : IDisposable
         Assert.Equal(0, Indexes.PinnedBytes);
     }
 
-    private LogDirectory OpenDirectory(MemoryAccount producers, long backlogBytes)
+    private LogDirectory OpenDirectory(MemoryAccount producers, long backlogBytes, AgeClock? ages)
     {
         var services = new LogDirectoryServices(Disk, new FileLeases(Disk, 64), Indexes, new FixedRandom())
         {
             Producers = producers,
             BacklogBytes = backlogBytes,
         };
-        return LogDirectory.Open(Root, services, new ExpectedIdentity(1), Now);
+        return LogDirectory.Open(Root, ages is null ? services : services with { Ages = ages }, new ExpectedIdentity(1), Now);
     }
 
     private sealed class FixedRandom : IRandomSource

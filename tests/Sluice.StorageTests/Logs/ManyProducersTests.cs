@@ -1,4 +1,5 @@
 using Sluice.Base.Buffers;
+using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
@@ -54,6 +55,37 @@ public sealed class ManyProducersTests
         fixture.Log.TruncateTo(24, LogFixture.Now);
 
         Assert.Equal(24, fixture.Log.Producers.Count());
+    }
+
+    [Theory]
+    [InlineData(32, 0)]
+    [InlineData(35, 3)]
+    public void The_32_schedulers_that_have_written_last_never_expire(int schedulers, int firstKept)
+    {
+        using var fixture = new LogFixture();
+        long[] ids = [.. Enumerable.Range(0, schedulers).Select(static id => LastingProducers.FromAllocated(id))];
+        foreach (long id in ids.Reverse().Append(7)) fixture.AppendOk(new Batch { ProducerId = id, Epoch = 0, Sequence = 0 });
+        if (firstKept > 0) Array.ForEach(ids, id => fixture.AppendOk(new Batch { ProducerId = id, Epoch = 0, Sequence = 1 }));
+
+        for (int look = 0; look < 2; look++) fixture.Log.ExpireProducers(LogFixture.Now + 1, maxIdleMs: 1);
+
+        Assert.Equal(ids[firstKept..], fixture.Log.Producers.Select(static producer => producer.ProducerId).Order());
+        Assert.Equal((1, 7), (LastingProducers.ToAllocated(ids[1]), LastingProducers.ToAllocated(7)));
+    }
+
+    [Fact]
+    public void Without_memory_the_longest_idle_producers_go_but_no_scheduler()
+    {
+        using var fixture = new LogFixture(producers: MemoryAccount.Fixed(30 * ProducerStates.BytesOfProducer));
+        long scheduler = LastingProducers.FromAllocated(1);
+        fixture.AppendOk(new Batch { ProducerId = scheduler, Epoch = 0, Sequence = 0 });
+        fixture.AppendOk(new Batch { ProducerId = 100, Epoch = 0, Sequence = 0 }, LogFixture.Now + 100);
+
+        for (int i = 1; i < 100; i++) fixture.AppendOk(new Batch { ProducerId = i, Epoch = 0, Sequence = 0 }, LogFixture.Now + i);
+
+        long[] kept = [.. fixture.Log.Producers.Select(static producer => producer.ProducerId).Order()];
+        Assert.InRange(kept.Length, 10, 40);
+        Assert.Equal([.. Enumerable.Range(102 - kept.Length, kept.Length - 1), scheduler], kept);
     }
 
     private static ProducerEntry[] Create(int count, int batches) => [.. Enumerable.Range(0, count).Select(id =>

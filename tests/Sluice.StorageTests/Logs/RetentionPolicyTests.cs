@@ -51,5 +51,13 @@ public sealed class RetentionPolicyTests
         Assert.Equal(new RetentionCounts(0, 0, 1),
             RetentionPolicy.CountDeletable([Four[0], new(10, 10, 0, 0)], new LogSettings { RetentionMs = 1 }, Bounds(0, 10), 99_999));
 
+    [Theory]
+    [InlineData(10, 1)]
+    [InlineData(9, 0)]
+    public void A_segment_below_the_log_start_goes_only_within_the_limit(long limit, int count) => Assert.Equal(
+        count,
+        RetentionPolicy.CountDeletable(
+            [new(0, 10, 1, 0), new(10, 20, 1, 0)], new LogSettings(), new() { LogStartOffset = 10, Limit = limit }, nowMs: 0).Total);
+
     private static RetentionBounds Bounds(long logStart, long limit) => new() { LogStartOffset = logStart, Limit = limit };
 }

@@ -47,4 +47,19 @@ public sealed class SegmentSettingTests
         fixture.AppendOk(new Batch { TimestampMs = 11_001 });
         Assert.Equal(segments, fixture.Log.SegmentCount);
     }
+
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData("due", 7)]
+    public void A_segment_of_a_schedule_topic_ends_with_two_megabytes_and_a_fifth_of_the_log(string? target, int segments)
+    {
+        using var fixture = new LogFixture(new LogSettings { ScheduleTarget = target, MaxMessageBytes = 2 << 20 });
+        var batch = new Batch { ValueSize = (1 << 20) - (new Batch { ValueSize = 100_000 }.Bytes().Length - 100_000) };
+
+        // Five segments get two batches, and the sixth three.
+        for (int i = 0; i < 14; i++) fixture.AppendOk(batch);
+
+        Assert.Equal(segments, fixture.Log.SegmentCount);
+        Assert.Equal(target is null ? 0 : 13, fixture.Log.State.Segments.Active.BaseOffset);
+    }
 }

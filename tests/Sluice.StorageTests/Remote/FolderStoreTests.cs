@@ -1,6 +1,7 @@
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Remote;
+using Sluice.Tests.Storage.Disks;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Remote;
@@ -79,6 +80,55 @@ public sealed class FolderStoreTests : IDisposable
         Write();
 
         Assert.Equal([new RemoteEntry("c", 3)], _store.List("a/b/"));
+    }
+
+    [Fact]
+    public void Of_two_writers_of_a_key_the_first_wins_and_neither_disturbs_the_draft_of_a_third()
+    {
+        using var folder = new TemporaryFolder();
+        using IConditionalStore store = new FolderStore(new PortableDisk(), folder.Path);
+        File.WriteAllText($"{folder.Path}/.key.0.tmp", "rival");
+
+        Assert.True(store.TryCreate("key", new MemoryStream("1"u8.ToArray())));
+        Assert.False(store.TryCreate("key", new MemoryStream("22"u8.ToArray())));
+        Assert.True(store.HonorsCondition("unused"));
+
+        Assert.Equal(["rival", "1"], Directory.GetFiles(folder.Path).Order(StringComparer.Ordinal).Select(File.ReadAllText));
+    }
+
+    [Fact]
+    public void A_shorter_mark_replaces_a_longer_one_whole()
+    {
+        _store.Write("mark", new MemoryStream([1, 2]));
+        _store.Write("mark", new MemoryStream([3]));
+        byte[] read = new byte[3];
+
+        Assert.Equal([3], read[.._store.Read("mark", 0, read)]);
+    }
+
+    [Fact]
+    public void A_share_that_is_not_mounted_gets_no_folder_and_a_closed_store_no_bytes()
+    {
+        using var unmounted = new FolderStore(_disk, "/missing");
+        var refusal = Assert.Throws<IOException>(() => unmounted.TryCreate("key", new MemoryStream([1])));
+        Assert.StartsWith("The folder /missing does not exist.", refusal.Message, StringComparison.Ordinal);
+
+        _disk.Interleave = _store.Dispose;
+
+        Assert.ThrowsAny<IOException>(Write);
+    }
+
+    [Theory]
+    [InlineData("Open")]
+    [InlineData("Write")]
+    [InlineData("Flush")]
+    public void A_failure_of_the_share_does_not_pass_for_a_rival_and_leaves_no_draft(string step)
+    {
+        _disk.Faults = new NthOperationFault(Enum.Parse<DiskOperationKind>(step), 1, new(DiskFailure.Io));
+
+        var thrown = Assert.Throws<IOException>(() => _store.TryCreate("key", new MemoryStream([1])));
+
+        Assert.Equal((DiskFailure.Io, 0), (Assert.IsType<DiskException>(thrown.InnerException).Failure, _disk.List("/share").Count));
     }
 
     private void Write() => _store.Write("a/b/c", new MemoryStream([1, 2, 3]));

@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Collections.Frozen;
+using Sluice.Base;
 using Sluice.Storage.Remote;
 using Xunit;
 
@@ -111,6 +113,99 @@ public sealed class StoreHoldTests
         for (int length = 0; length < whole.Length; length++) Assert.Null(NeedsContent.Read(whole.AsSpan(0, length)));
         Assert.Equal(mark, NeedsMark.Parse($"{mark}"));
         Assert.Equal((mark, 9L), NeedsMark.ParseSince(mark.SinceName(9)));
+    }
+
+    [Theory]
+    [InlineData(0, 0, true)]
+    [InlineData(2, 32, true)]
+    [InlineData(2, 64, true)]
+    [InlineData(-2, 0, false)]
+    [InlineData(2, 0, false)]
+    [InlineData(1, 17, false)]
+    public void A_mark_with_a_right_checksum_must_still_have_whole_ids_and_topics(int disputed, int bytes, bool isRead)
+    {
+        byte[] content = new byte[sizeof(int) + bytes + sizeof(uint)];
+        BinaryPrimitives.WriteInt32LittleEndian(content, disputed);
+        content.AsSpan(sizeof(int), bytes).Fill(1);
+        if (bytes > 16) content[20] = 2;
+        BinaryPrimitives.WriteUInt32LittleEndian(content.AsSpan(^4), Crc32C.Compute(content.AsSpan(..^4)));
+
+        Assert.Equal(isRead ? content : null, NeedsContent.Read(content)?.Write());
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(9, 2)]
+    [InlineData(32 << 20, 2)]
+    [InlineData((32 << 20) + 1, 0)]
+    [InlineData(-1, 0)]
+    public void A_mark_is_read_as_far_as_it_was_listed_unless_that_size_is_impossible(long listedBytes, int read)
+    {
+        using var store = new MemoryStore();
+        var marks = new PresenceMarks(store, "brokers/");
+        marks.Write("mark", [1, 2]);
+
+        Assert.Equal(((byte[])[1, 2])[..read], marks.ReadAll("mark", listedBytes).ToArray());
+    }
+
+    /// <summary>The other mark has the offset 5, the leader epoch 5 and the run 1.</summary>
+    [Theory]
+    [InlineData(5, 5, 0, true)]
+    [InlineData(5, 5, 1, true)]
+    [InlineData(6, 6, 2, false)]
+    [InlineData(4, 6, 0, false)]
+    [InlineData(6, 4, 0, false)]
+    public void A_log_start_replaces_another_if_it_goes_as_far_for_the_same_clusters(long offset, int epoch, ulong run, bool replaces) =>
+        Assert.Equal(replaces, new StartMark(offset, new(epoch, 0), new(0, run)).Includes(new StartMark(5, new(5, 0), new(0, 1))));
+
+    [Fact]
+    public void A_retention_of_nothing_frees_all_and_expiry_goes_on_behind_a_trim()
+    {
+        Assert.Equal("012", Free(new StoreHold([new(0, -1, Fork)], Run) { Expired = (3, 0) }, new StartMark(1, new(0, 0))));
+        Assert.Equal("3", Free(new StoreHold([new(-1, 0, Fork)], Run) { OwnUploads = FrozenSet.Create(Name(3)) }));
+    }
+
+    [Fact]
+    public void Objects_that_a_hold_keeps_are_reported_and_get_one_mark_and_go_with_it_when_the_hold_ends()
+    {
+        using var store = new MemoryStore();
+        using var log = new TieredLog(store);
+        log.Tier.IsOwnRun = id => id == Run;
+        log.Steps.Respect(new StoreHold([TopicNeed.Everything], Run));
+        log.Append("1|1|1").Lead(1);
+        Assert.Equal((false, "seg seg"), (log.Steps.HoldsBack, Kinds()));
+
+        log.Log.AdvanceLogStart(1);
+        Assert.Equal((true, "seg seg held"), (log.Lead(1).Lead(1).Steps.HoldsBack, Kinds()));
+        log.Steps.List();
+        Assert.False(log.Steps.HoldsBack);
+
+        log.Steps.Respect(StoreHold.None);
+        Assert.Equal((false, "seg start"), (log.Lead(1).Steps.HoldsBack, Kinds()));
+
+        string Kinds() => string.Join(' ', store.Objects.Keys.Select(static key => Path.GetExtension(key) switch
+        {
+            ObjectNames.Segment => "seg",
+            ObjectNames.Held => "held",
+            ObjectNames.Start => "start",
+            _ => null,
+        }).OfType<string>().OrderBy(static kind => kind != "seg"));
+    }
+
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 0)]
+    public void Only_an_expiry_by_age_tells_what_the_other_cluster_has_given_up_too(bool isByAge, long expiredOffset)
+    {
+        using var store = new MemoryStore();
+        using var log = new TieredLog(store);
+        log.Append("1|1|1", stepMs: 1_000).Lead(1).DeleteLocalBefore(1);
+        log.Log.Settings = log.Log.Settings with { RetentionMs = isByAge ? 500 : -1, RetentionBytes = isByAge ? -1 : 1 };
+
+        for (int round = 0; round < 2; round++) log.Log.DeleteOldSegments(TieredLog.NowMs + 2_000);
+        log.Steps.Respect(new StoreHold([new(500, -1, Fork)], Run));
+
+        Assert.Equal((2, expiredOffset), (log.Log.LogStartOffset, log.Steps.Hold.Expired.Offset));
     }
 
     /// <summary>Only the first segment is from before the fork.</summary>

@@ -93,6 +93,45 @@ public sealed class SpinGovernorTests
         Assert.Equal(1_000, forRequests);
     }
 
+    [Fact]
+    public void Each_useless_trial_doubles_the_pause_up_to_64_spins_and_a_good_run_starts_over()
+    {
+        Assert.Equal([1, 3, 7, 15, 31, 63, 64, 64], MeasurePauses(8));
+        CountSpins(100, SoonNs);
+
+        Assert.Equal([0, 0, 0, 0, 1, 3], MeasurePauses(6));
+    }
+
+    [Fact]
+    public void One_late_event_after_a_pause_does_not_end_the_trial()
+    {
+        CountSpins(2, NeverNs);
+
+        Assert.Equal(2, CountSpins(3, LateNs));
+    }
+
+    [Fact]
+    public void A_spin_ends_exactly_after_its_time()
+    {
+        _governor.OnWork(new Instant(0), hadMail: false);
+        Assert.True(_governor.IsSpinning(new Instant(0)));
+        _governor.OnIdleStep();
+
+        Assert.Equal((true, false), (_governor.IsSpinning(new Instant(SpinNs - 1)), _governor.IsSpinning(new Instant(SpinNs))));
+    }
+
+    [Fact]
+    public void An_event_that_a_delayed_thread_finds_costs_no_more_than_a_whole_spin()
+    {
+        CountSpins(100, SoonNs);
+        _governor.OnWork(new Instant(_nowNs), hadMail: false);
+        _governor.IsSpinning(new Instant(_nowNs));
+        _governor.OnIdleStep();
+        _nowNs += NeverNs;
+
+        Assert.True(WorkThenWait(SoonNs));
+    }
+
     private int CountSpins(int events, long gapNs) => Enumerable.Range(0, events).Count(_ => WorkThenWait(gapNs));
 
     /// <summary>Runs a step with work, and the idle ones until the next event. Returns true if the lane has spun.</summary>
@@ -105,5 +144,12 @@ public sealed class SpinGovernorTests
         _governor.OnIdleStep();
         Assert.Equal(gapNs < SpinNs, _governor.IsSpinning(new Instant(_nowNs)));
         return true;
+    }
+
+    /// <summary>Returns how many spins are skipped after each of some useless ones.</summary>
+    private int[] MeasurePauses(int count)
+    {
+        string spins = string.Concat(Enumerable.Range(0, 300).Select(_ => WorkThenWait(NeverNs) ? 's' : '-'));
+        return [.. spins.Split('s').Skip(1).Take(count).Select(static pause => pause.Length)];
     }
 }

@@ -116,5 +116,15 @@ public sealed class JavaPropertiesTests
         }
     }
 
+    [Fact]
+    public void Only_a_comment_may_have_bytes_that_are_not_text()
+    {
+        Assert.Equal([new PropertyLine("a", "b", 2)], JavaProperties.Read(Encoding.Latin1.GetBytes("# ü\na=b"), "f"));
+
+        var refusal = Assert.Throws<NotTextException>(() => JavaProperties.Read(Encoding.Latin1.GetBytes("a=b\nc=\\\nü"), "f"));
+
+        Assert.Equal($"The bytes in line 2 of f are not UTF-8 text.\n{JavaProperties.Advice}", refusal.Message);
+    }
+
     private static List<PropertyLine> Parse(string text) => JavaProperties.Read(Encoding.UTF8.GetBytes(text), "f");
 }
