@@ -1,4 +1,5 @@
 using Sluice.Coordination.Groups;
+using Sluice.Coordination.Offsets;
 using Sluice.Protocol.Messages;
 using Xunit;
 
@@ -169,6 +170,112 @@ public sealed class AddedPartitionTests
         Assert.Equal(499, ListStored("g", partitions: 500).Count(static offset => offset >= 0));
     }
 
+    [Theory]
+    [InlineData("stable", 0)]
+    [InlineData("rebalancing", -1)]
+    [InlineData("other protocol", -1)]
+    public void The_assignment_of_a_classic_group_counts_only_while_it_is_complete(string state, long start)
+    {
+        JoinGroupRequest join = ClassicCalls.JoinRequest("", protocols: "range");
+        join.ProtocolType = state == "other protocol" ? "connect" : ConsumerProtocol.Type;
+        join.Protocols[0].Metadata = Convert.FromHexString("0000" + "00000001" + "0006" + "6F7264657273" + "FFFFFFFF");
+        var joined = _shard.Join(join, version: 3);
+        _shard.Advance(5_000);
+        byte[] firstPartition = Convert.FromHexString("0000" + "00000001" + "0006" + "6F7264657273" + "00000001" + "00000000" + "FFFFFFFF");
+        string member = joined.Response.MemberId;
+        var sync = new SyncGroupRequest { GroupId = ClassicCalls.Group, GenerationId = 1, MemberId = member };
+        sync.Assignments.Add(new() { MemberId = member, Assignment = firstPartition });
+        if (state != "rebalancing") _shard.Sync(sync);
+        Assert.Equal(state == "other protocol" ? -1 : 0, _shard.Fetch(ClassicCalls.Group, "orders", 2));
+
+        _shard.Reload();
+        _shard.Advance(0);
+
+        Assert.Equal([-1, start, -1, -1], ListStored(ClassicCalls.Group));
+    }
+
+    [Fact]
+    public void A_start_has_no_leader_epoch_and_says_that_the_group_knows_its_partition()
+    {
+        new TestConsumer(_shard, "g", "m").Join("orders");
+        _shard.Commit("g", "orders", 0, 5);
+        _shard.Advance(7);
+        Assert.Equal(-1, _shard.Fetch("g", ("orders", 2)).Topics[0].Partitions[0].CommittedLeaderEpoch);
+
+        Grow(3);
+        _shard.Advance(0);
+
+        Assert.Equal(
+            new CommittedOffset(2, 0, -1, "", _shard.NowMs, -1, _shard.IdOf("orders")) { KnownPartitions = 3 }, FindStored("g", 2));
+    }
+
+    [Fact]
+    public void The_start_of_a_group_that_has_left_gets_the_time_of_its_last_commit()
+    {
+        _shard.Commit("g", "orders", 1, 5);
+        _shard.Advance(7);
+        _shard.Commit("g", "orders", 0, 5);
+        _shard.Advance(7);
+
+        Grow(3);
+        _shard.Advance(0);
+
+        Assert.Equal(_shard.NowMs - 7, FindStored("g", 2).CommitTimestampMs);
+    }
+
+    [Fact]
+    public void What_a_group_knew_of_a_deleted_topic_does_not_count_for_its_successor()
+    {
+        var offsets = new TopicOffsets("orders");
+        offsets.Set(new CommittedOffset(0, 5, -1, "", 0, -1, new Uuid(1, 1)) { KnownPartitions = 1 });
+        offsets.Set(new CommittedOffset(1, 5, -1, "", 0, -1, new Uuid(2, 2)));
+
+        Assert.Equal((1, null), (offsets.FindKnownPartitions(new Uuid(1, 1)), offsets.FindKnownPartitions(new Uuid(2, 2))));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_group_that_subscribes_after_the_increase_chooses_its_own_start(bool isReloaded)
+    {
+        Grow(3);
+        if (isReloaded) _shard.Reload();
+        else _shard.Advance(0);
+
+        new TestConsumer(_shard, "g", "m").Join("orders");
+
+        Assert.Equal(-1, _shard.Fetch("g", "orders", 2));
+    }
+
+    [Fact]
+    public void Without_the_setting_no_group_gets_a_start()
+    {
+        new TestConsumer(_shard, "g", "m").Join("orders").Confirm();
+        _shard.Commit("h", "orders", 0, 5);
+        _shard.Cluster.Settings = new GroupSettings();
+        Assert.Equal(-1, _shard.Fetch("g", "orders", 2));
+
+        GrowUnseen(3);
+
+        Assert.Equal((-1, -1), (_shard.Fetch("g", "orders", 2), _shard.Fetch("h", "orders", 2)));
+    }
+
+    [Theory]
+    [InlineData(1_911, 21, 3)]
+    [InlineData(1_911, 22, 4)]
+    [InlineData(1, 20, 20)]
+    public void The_starts_share_as_few_batches_as_fit(int maxBytes, int added, int batches)
+    {
+        _shard.Cluster.Settings = _shard.Cluster.Settings with { MaxMessageBytes = maxBytes };
+        _shard.Commit("group", "orders", 0, 5);
+        int before = _shard.BatchCount;
+
+        Grow(2 + added);
+        _shard.Advance(0);
+
+        Assert.Equal(batches, _shard.BatchCount - before);
+    }
+
     private void Grow(int partitions) => _shard.SetTopic("orders", partitions);
 
     /// <summary>The topic grows while the groups have no coordinator. The next one doesn't know that.</summary>
@@ -188,4 +295,7 @@ public sealed class AddedPartitionTests
             .SelectMany(static topic => topic.Partitions).ToDictionary(static one => one.PartitionIndex, static one => one.CommittedOffset);
         return [.. Enumerable.Range(0, partitions).Select(partition => stored.GetValueOrDefault(partition, -1))];
     }
+
+    private CommittedOffset FindStored(string group, int partition) =>
+        _shard.Shard.Offsets.TryFind(group, out GroupOffsets? all) && all.TryFind("orders", partition, out var offset) ? offset : default;
 }

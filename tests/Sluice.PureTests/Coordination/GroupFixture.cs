@@ -40,6 +40,8 @@ internal sealed class GroupFixture
     /// <summary>Everything that was written, as (key, value) pairs; the value of a tombstone is null.</summary>
     public List<(byte[] Key, byte[]? Value)> Log { get; } = [];
 
+    public int BatchCount => _batches.Count;
+
     /// <summary>Everything that a node would log.</summary>
     public List<ShardNote> Notes { get; } = [];
 
@@ -58,6 +60,9 @@ internal sealed class GroupFixture
 
     /// <summary>Where the logs of all partitions begin, or null if their leaders don't answer.</summary>
     public long? LogStart { get; set; }
+
+    /// <summary>If set, the searches for log starts wait here, each with its number of partitions.</summary>
+    public Queue<(int Partitions, Action Answer)>? Searches { get; set; }
 
     /// <summary>If set, writes fail with this error.</summary>
     public ErrorCode WriteError { get; set; }
@@ -178,7 +183,12 @@ internal sealed class GroupFixture
         PendingMemory = new(PendingMemory),
         ChangeShareStates = ShareChanges.Enqueue,
         FindLogStarts = (partitions, onFound) =>
-            onFound(LogStart is { } start ? partitions.ToDictionary(static one => one, _ => start) : []),
+        {
+            if (Searches is null) Answer();
+            else Searches.Enqueue((partitions.Length, Answer));
+
+            void Answer() => onFound(LogStart is { } start ? partitions.ToDictionary(static one => one, _ => start) : []);
+        },
     };
 
     /// <summary>Runs a decision. Returns the error of the write.</summary>

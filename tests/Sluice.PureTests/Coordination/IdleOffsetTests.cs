@@ -66,4 +66,71 @@ public sealed class IdleOffsetTests
         _shard.Advance(Day);
         Assert.Equal("recent", Assert.Single(_shard.Shard.Groups).Id);
     }
+
+    [Fact]
+    public void The_leaders_are_asked_only_for_idle_offsets_and_not_again_before_they_have_answered()
+    {
+        (_shard.Searches, _shard.LogStart) = ([], 5);
+        _shard.Commit("g", "orders", 0, 5);
+        _shard.Advance(6 * Day);
+        Assert.Empty(_shard.Searches);
+
+        for (int search = 0; search < 3; search++)
+        {
+            _shard.Advance(2 * Day);
+            Assert.Equal(1, Assert.Single(_shard.Searches).Partitions);
+            _shard.Searches.Dequeue().Answer();
+            _shard.Advance(Hour);
+            Assert.Equal(5, _shard.Fetch("g", "orders", 0));
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void An_offset_without_a_log_expires_after_a_week_and_without_a_warning(int partitionsLeft)
+    {
+        Uuid id = _shard.Cluster.SetTopic("orders", 2).Id;
+        _shard.Commit("g", "orders", 1, 5);
+        _shard.Cluster.DeleteTopic("orders");
+        if (partitionsLeft > 0) _shard.Cluster.SetTopic("orders", partitionsLeft, id);
+        _shard.Reload();
+
+        _shard.Advance(8 * Day);
+
+        Assert.Empty(_shard.Shard.Groups);
+        Assert.DoesNotContain(_shard.Notes, static note => note.Kind == NoteKind.OffsetsEvicted);
+    }
+
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(5, 2)]
+    public void A_round_takes_a_quarter_of_the_groups_that_have_been_idle_for_a_week(int idle, int evicted)
+    {
+        for (int i = 0; i < idle + 8; i++)
+        {
+            _shard.Commit($"{i}", "orders", 0, 5);
+            _shard.Advance(Hour);
+        }
+        _shard.Advance((7 * Day) - (10 * Hour));
+        _shard.IsMemoryUsedUp = true;
+
+        _shard.Advance(Hour);
+
+        Assert.Equal(
+            Enumerable.Range(0, evicted).Select(static i => $"{i}"),
+            _shard.Notes.Where(static note => note.Kind == NoteKind.OffsetsEvicted).Select(static note => note.Group));
+    }
+
+    [Fact]
+    public void An_offset_that_an_open_transaction_replaces_does_not_expire()
+    {
+        _shard.LogStart = 6;
+        _shard.Commit("g", "orders", 0, 5);
+        _shard.WriteInTransaction(producerId: 1, "g", "orders", 0, 9);
+
+        _shard.Advance(8 * Day);
+
+        Assert.Equal(5, _shard.Fetch("g", "orders", 0));
+    }
 }

@@ -223,6 +223,32 @@ public sealed class TransactionShardTests
         Assert.Equal(ErrorCode.None, End(producer).Error);
     }
 
+    [Fact]
+    public void A_new_coordinator_aborts_a_transaction_at_the_first_check_after_its_own_timeout()
+    {
+        Pass(1_000_000);
+        Begin();
+        Pass(30_000);
+        Load();
+
+        Assert.Equal(1_070_000, Shard.Timers.NextDue.Milliseconds);
+    }
+
+    [Fact]
+    public void A_new_coordinator_forgets_an_idle_id_at_the_first_check_after_its_expiration()
+    {
+        _cluster.Transactions = _cluster.Transactions with { ExpirationMs = 100_000, ExpirationIntervalMs = 30_000 };
+        Pass(1_000_000);
+        End(Begin());
+        WriteMarkers();
+        Pass(40_000);
+        Load();
+
+        for (int checks = 0; checks < 9 && _log[^1].Value is not null; checks++) Pass(Shard.Timers.NextDue.Milliseconds - _nowMs);
+
+        Assert.Equal(1_110_000, _nowMs);
+    }
+
     private ProducerResult Init(string id = "x", string user = "alice", ProducerIdentity? claimed = null)
     {
         var request = new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 60_000 };

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
@@ -265,6 +266,30 @@ public sealed class ConfigTests
         harness.Do(Update(harness, "group.version", 0, 2));
         Assert.Equal(0, harness.Image.Features.Level("group.version"));
         Assert.DoesNotContain("group.version", harness.Image.Features.Levels.Keys);
+    }
+
+    [Fact]
+    public void Eligible_leader_replicas_bring_a_minimum_for_the_cluster_that_counts_as_set()
+    {
+        var harness = new ControllerHarness(elr: false);
+        harness.Do(Update(harness, "group.version", 1, 1));
+        Assert.Null(MinimumDecisions.Stored(harness.Controller.View, ConfigResource.ClusterDefault));
+
+        harness.Do(Update(harness, FeaturesImage.EligibleLeaderReplicasName, 1, 1));
+
+        Assert.Equal("1", MinimumDecisions.Stored(harness.Controller.View, ConfigResource.ClusterDefault));
+    }
+
+    [Fact]
+    public void An_internal_topic_refuses_its_own_setting_for_flushes_when_it_is_created_and_later()
+    {
+        ControllerHarness harness = Harness();
+
+        short atCreation = harness.Create("__consumer_offsets", 1, 1, (FlushSetting.OfTopic, "false")).ErrorCode;
+        harness.Create("__consumer_offsets");
+        short later = Alter(harness, 2, "__consumer_offsets", FlushSetting.OfTopic, 0, "false").Response.Responses[0].ErrorCode;
+
+        Assert.Equal((ErrorCode.InvalidConfig, ErrorCode.InvalidConfig), ((ErrorCode)atCreation, (ErrorCode)later));
     }
 
     private static ControllerResult<UpdateFeaturesResponse> Update(ControllerHarness harness, string feature, short level, sbyte kind) =>

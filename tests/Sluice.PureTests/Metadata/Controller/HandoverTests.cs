@@ -1,6 +1,9 @@
+using Sluice.Metadata.Audit;
 using Sluice.Metadata.Controller;
+using Sluice.Metadata.Health;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
+using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Xunit;
 
@@ -112,10 +115,7 @@ public sealed class HandoverTests
     [Fact]
     public void A_new_replica_that_leads_hands_over_to_an_original_one_in_sync_when_its_reassignment_is_cancelled()
     {
-        Reassign([3, 4]);
-        Propose(State with { Isr = [1, 2, 3] }, isDrained: false);
-        _harness.Append(_harness.Controller.Topics.ElectPreferredLeaders());
-        Propose(State, isDrained: true);
+        LetNewReplicaLead();
 
         Reassign(null);
         Propose(State with { Isr = [3] }, isDrained: false);
@@ -137,6 +137,98 @@ public sealed class HandoverTests
 
         Assert.Equal(State, PartitionRecords.Read((PartitionRecord)PartitionRecords.Write(id, 0, State, _harness.Image.Features).Message));
         Assert.False(PartitionRecords.Merge(State, new PartitionChangeRecord { Isr = [1] }).IsHandingOver);
+    }
+
+    [Theory]
+    [InlineData("offer", 0, ErrorCode.None)]
+    [InlineData("successor fails", 0, ErrorCode.PreferredLeaderNotAvailable)]
+    [InlineData("deletion", 0, ErrorCode.UnknownTopicOrPartition)]
+    [InlineData("nothing", 4_999, null)]
+    [InlineData("nothing", 5_000, ErrorCode.PreferredLeaderNotAvailable)]
+    public void The_response_to_an_election_waits_up_to_five_seconds_for_the_handover(string news, int afterMs, ErrorCode? error)
+    {
+        Reassign([2, 1]);
+        var election = _harness.Controller.Topics.ElectLeaders(new() { TopicPartitions = [new() { Topic = "t", Partitions = [0] }] }, 2);
+        ElectLeadersResponsePartitionResult result = _harness.Do(election).ReplicaElectionResults[0].PartitionResult[0];
+        Assert.False(election.Handovers!.TryComplete(_harness.Image.Topics, _harness.Now));
+
+        if (news == "offer") Propose(State, isDrained: true);
+        if (news == "successor fails") _harness.Heartbeat(2, fence: true);
+        TopicsImage topics = news == "deletion" ? TopicsImage.Empty : _harness.Image.Topics;
+
+        Assert.Equal(error, election.Handovers.TryComplete(topics, _harness.Now.PlusMs(afterMs)) ? (ErrorCode)result.ErrorCode : null);
+        Assert.Equal(afterMs == 5_000, result.ErrorMessage?.EndsWith("takes over as soon as they do.", StringComparison.Ordinal) == true);
+    }
+
+    [Fact]
+    public void A_look_takes_a_thousand_handovers_and_each_that_ends_gives_the_rest_more_time()
+    {
+        Plan("automatic election");
+        var handovers = new AwaitedHandovers();
+        for (int i = 0; i < 2_000; i++) handovers.Add(Uuid.Zero, new());
+        handovers.Add(_harness.Image.Topics.Find("t")!.Id, new());
+
+        Assert.Equal([(false, true), (false, true), (false, false), (true, false)], ((int[])[0, 4_000, 8_999, 9_000]).Select(
+            ms => (handovers.TryComplete(_harness.Image.Topics, _harness.Now.PlusMs(ms)), handovers.NeedsAnotherLook)));
+    }
+
+    [Fact]
+    public void Only_the_handovers_of_the_leader_that_knows_none_are_cut_short()
+    {
+        Plan("automatic election");
+        _harness.BrokersHandOver = false;
+        _harness.Heartbeat(3);
+        Assert.Empty(_harness.Controller.Topics.EndFutileHandovers());
+
+        Propose(State, isDrained: true);
+
+        Assert.False(_harness.Image.Topics.HasAny(PartitionTrait.HandingOver));
+    }
+
+    [Theory]
+    [InlineData("removal", true)]
+    [InlineData("automatic election", false)]
+    public void A_reassignment_that_waits_for_its_handover_still_counts_as_a_move(string move, bool isMove)
+    {
+        Plan(move);
+
+        Assert.Equal(isMove, MoveQueue.IsCopying(State, _harness.Image.Cluster, DemotedBrokers.None));
+    }
+
+    [Fact]
+    public void A_cancellation_that_waits_is_audited_and_a_new_reassignment_replaces_it()
+    {
+        LetNewReplicaLead();
+
+        Assert.Equal([("t-0", "3,4", "1,2")], Audit(ApiKey.AlterPartitionReassignments, () => Reassign(null)).Changes);
+        Reassign([3, 1]);
+
+        Assert.Equal((3, false, "31"), (State.Leader, State.IsHandingOver, string.Concat(State.Replicas)));
+    }
+
+    [Fact]
+    public void A_cancellation_takes_the_new_replicas_out_of_the_in_sync_ones()
+    {
+        Reassign([3, 4]);
+        Propose(State with { Isr = [1, 2, 3] }, isDrained: false);
+
+        Reassign(null);
+
+        Assert.Equal([1, 2], State.Isr);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_audit_of_an_election_names_the_successor_whether_or_not_it_leads_yet(bool handsOver)
+    {
+        _harness.BrokersHandOver = handsOver;
+        _harness.Heartbeat(1);
+        Reassign([2, 1]);
+
+        AuditEvent audited = Audit(ApiKey.ElectLeaders, () => Plan("requested election"));
+
+        Assert.Equal((AuditActions.TopicElectLeader, "t", ("t-0", "1", "2")), (audited.Action, audited.Resource, audited.Changes.Single()));
     }
 
     private void Plan(string move)
@@ -172,5 +264,20 @@ public sealed class HandoverTests
             Topics = [new() { TopicId = _harness.Image.Topics.Find("t")!.Id, Partitions = [partition] }],
         };
         return (ErrorCode)_harness.Do(_harness.Controller.Topics.AlterPartition(request, 2)).Topics[0].Partitions[0].ErrorCode;
+    }
+
+    private void LetNewReplicaLead()
+    {
+        Reassign([3, 4]);
+        Propose(State with { Isr = [1, 2, 3] }, isDrained: false);
+        _harness.Append(_harness.Controller.Topics.ElectPreferredLeaders());
+        Propose(State, isDrained: true);
+    }
+
+    private AuditEvent Audit(ApiKey api, Action change)
+    {
+        (MetadataImage before, int logged) = (_harness.Image, _harness.Log.Count);
+        change();
+        return Assert.Single(new MetadataAudit(api, before, _harness.Image).Describe(_harness.Log[logged..]));
     }
 }

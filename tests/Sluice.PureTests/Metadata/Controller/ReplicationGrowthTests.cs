@@ -2,6 +2,7 @@ using Sluice.Metadata;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
 using Xunit;
 
@@ -300,6 +301,187 @@ public sealed class ReplicationGrowthTests
         Assert.Equal(2, FactorOf(Offsets));
     }
 
+    [Theory]
+    [InlineData(false, 15)]
+    [InlineData(true, 25)]
+    public void Copies_begin_once_fifteen_seconds_have_passed_without_a_new_broker_or_a_reassignment(bool reassigns, int calmAfter)
+    {
+        Start(1);
+        _harness.Create(Offsets);
+        _harness.Assign("t", [1]);
+        Pass(20);
+        Join(2, 3);
+        Pass(11);
+        if (reassigns) Reassign("t", 2);
+
+        Pass(calmAfter - 11);
+
+        Assert.Equal(1, FactorOf(Offsets));
+        Assert.Equal([Offsets], Turn());
+        Assert.Equal((3, 0), (FactorOf(Offsets), Turn().Length));
+    }
+
+    [Fact]
+    public void At_most_fifty_partitions_copy_at_a_time_and_only_to_brokers_that_work()
+    {
+        Start(1);
+        _harness.Create(Offsets, partitions: 60);
+        Join(2, 3);
+        Register(4);
+        Pass(30);
+        Assert.Equal(50, CountGrown());
+
+        CatchUp(Offsets);
+        Pass(5);
+
+        Assert.Equal((51, 0), (CountGrown(), _harness.Image.Topics.CountReplicas(4)));
+
+        int CountGrown() => _harness.Image.Topics.Find(Offsets)!.Partitions.Count(static partition => partition.Replicas.Length == 3);
+    }
+
+    [Theory]
+    [InlineData("one controller", 1)]
+    [InlineData("two controllers", 3)]
+    [InlineData("dedicated controller", 3)]
+    [InlineData("two controllers and an explicit factor", 1)]
+    [InlineData("two controllers and a small start", 1)]
+    [InlineData("two controllers and a reassignment", 1)]
+    [InlineData("two controllers and a late failover", 3)]
+    public void Several_controllers_or_a_dedicated_one_show_that_brokers_are_expected(string cluster, int factor)
+    {
+        Start(0, Has("small") ? Grows : "");
+        if (Has("failover")) _harness.Now = _harness.Now.PlusMs(7_200_000);
+        if (Has("failover")) _harness.FailOver();
+        int broker = Has("dedicated") ? 2 : 1;
+        Join(broker);
+        for (int id = 1; id <= (Has("two") ? 2 : 1); id++)
+            _harness.Do(_harness.Controller.Brokers.RegisterController(new() { ControllerId = id, Listeners = [new() { Name = "C" }] }));
+        _harness.Create("t", replicas: (short)(Has("explicit") ? 1 : -1));
+        if (Has("reassignment")) Reassign("t", broker);
+
+        Join(3, 4);
+        Pass(30);
+
+        Assert.Equal(factor, FactorOf("t"));
+
+        bool Has(string word) => cluster.Contains(word, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(3_599, 3)]
+    [InlineData(3_600, 1)]
+    public void An_early_topic_is_forgotten_after_an_hour_or_with_its_deletion(int seconds, int factor)
+    {
+        Start(1);
+        _harness.Create("first");
+        Register(2);
+        _harness.Create("early", replicas: -1);
+        _harness.Append([MetadataRecord.V0(new RemoveTopicRecord { TopicId = _harness.Create("deleted", replicas: -1).TopicId })]);
+        _harness.Now = _harness.Now.PlusMs((seconds - 16) * 1000);
+
+        Join(2, 3);
+        Pass(16);
+
+        Assert.Equal(factor, FactorOf("early"));
+    }
+
+    [Theory]
+    [InlineData(new[] { 1, 2, 3, 4 }, new[] { 1, 2, 3 }, false)]
+    [InlineData(new[] { 1, 2 }, new[] { 3, 4 }, false)]
+    [InlineData(new[] { 1, 2, 3 }, new[] { 1, 2 }, true)]
+    [InlineData(new[] { 1, 2, 3 }, new[] { 1, 4 }, true)]
+    public void Only_a_reassignment_to_fewer_than_three_and_fewer_than_before_excludes_a_topic(int[] before, int[] after, bool isExcluded)
+    {
+        Start(before.Length);
+        _harness.Assign(Offsets, before);
+        Pass(1);
+        Join(3, 4);
+
+        Reassign(Offsets, after);
+        Pass(1);
+
+        Assert.Equal(isExcluded ? [Offsets] : [], _harness.Controller.View.Layers.List(ReplicationGrowth.ExcludeSetting));
+    }
+
+    [Theory]
+    [InlineData(Grows, "1", 2)]
+    [InlineData(Grows, "3", 3)]
+    [InlineData("", "1", 1)]
+    public void An_internal_topic_that_grows_loses_only_a_provisional_minimum(string file, string minimum, int expected)
+    {
+        Start(1, file);
+        _harness.Create(Offsets, 1, 1, (Minimum, minimum));
+
+        Join(2, 3);
+        Pass(30);
+
+        Assert.Equal(expected, MinimumOf(Offsets));
+    }
+
+    [Fact]
+    public void A_turn_changes_the_minimums_of_500_topics_and_the_cluster_waits_for_the_last()
+    {
+        Start(2);
+        for (int i = 0; i < 501; i++) _harness.Create($"t{i}", replicas: 2);
+        Join(3);
+
+        Assert.Equal([(500, 1), (2, 2), (0, 2), (0, 2)], Enumerable.Range(0, 4).Select(_ => Advance()));
+        SetMinimumOfCluster("3");
+        Assert.Equal([(500, 3), (1, 3), (0, 3)], Enumerable.Range(0, 3).Select(_ => Advance()));
+
+        (int Records, int Minimum) Advance()
+        {
+            IReadOnlyList<MetadataRecord> records = _harness.Controller.Minimums.Advance(_harness.Controller.View);
+            _harness.Append(records);
+            return (records.Count(static record => record.Message is ConfigRecord), MinimumOf("any"));
+        }
+    }
+
+    [Fact]
+    public void The_highest_factor_and_the_highest_minimum_of_all_files_count()
+    {
+        Start(1, "default.replication.factor=2", $"default.replication.factor=1 {Minimum}=3");
+
+        Assert.Equal(new StatedReplication(2, 3, FixedReplication.None), StatedReplication.Of(_harness.Controller.View));
+    }
+
+    [Fact]
+    public void The_factor_in_the_file_of_the_controller_beats_those_of_the_brokers_and_no_factor_is_below_one()
+    {
+        Start(0);
+        Assert.Equal(1, DefaultFactors.Possible(_harness.Image, beganSmall: false));
+        Start(3, "default.replication.factor=1", "default.replication.factor=3");
+
+        Assert.Equal(1, _harness.Create("t", replicas: -1).ReplicationFactor);
+        Assert.Equal((2, 3, 4), (ReplicationGrowth.Raise(1, 2), ReplicationGrowth.Raise(1, 9), ReplicationGrowth.Raise(4, 1)));
+    }
+
+    [Fact]
+    public void A_topic_that_is_only_validated_raises_no_minimum()
+    {
+        Start(3);
+        var topic = new CreateTopicsRequestTopic { Name = "t", NumPartitions = 1, ReplicationFactor = 1 };
+
+        Assert.Empty(_harness.Controller.Topics.Create(new() { ValidateOnly = true, Topics = [topic] }, _harness.Random).Records);
+    }
+
+    [Fact]
+    public void A_chosen_minimum_is_its_own_synonym_and_makes_no_other_setting_a_default()
+    {
+        Start(3);
+        _harness.Create("t", replicas: 2);
+        _harness.Append([ConfigRecords.Change(ConfigResource.ClusterDefault, "log.retention.ms", "5")]);
+        BrokerConfigLayers layers = _harness.Controller.View.Layers;
+
+        Assert.Equal(
+            [
+                new(Minimum, "1", ConfigSource.Default), new("log.retention.ms", "5", ConfigSource.DynamicDefaultBroker),
+                new(Minimum, "2", ConfigSource.Default),
+            ],
+            ConfigDescriber.Topic("t", layers, new HashSet<string> { Minimum }).Concat(ConfigDescriber.ClusterDefault(layers, null))
+                .SelectMany(static entry => entry.Synonyms));
+    }
+
     private static Dictionary<string, string> Parse(string file) => file.Split(' ', StringSplitOptions.RemoveEmptyEntries)
         .Select(static line => line.Split('=')).ToDictionary(static parts => parts[0], static parts => parts[1]);
 
@@ -342,11 +524,14 @@ public sealed class ReplicationGrowthTests
         for (int second = 0; second < seconds; second++) Turn();
     }
 
-    private void Turn()
+    /// <summary>Returns the topics that begin to grow.</summary>
+    private string[] Turn()
     {
         _harness.Now = _harness.Now.PlusMs(1000);
-        _harness.Append(_harness.Controller.Growth.Advance(_harness.Now).Records);
+        (IReadOnlyList<MetadataRecord> records, string[] topics) = _harness.Controller.Growth.Advance(_harness.Now);
+        _harness.Append(records);
         _harness.Append(_harness.Controller.Minimums.Advance(_harness.Controller.View));
+        return topics;
     }
 
     private void SetMinimumOfCluster(string value) =>

@@ -45,6 +45,17 @@ public sealed class KeepingRulesTests
         Assert.Empty(KeepingRules.FindExpired(cluster.Image.KeptTopics, static _ => 5));
     }
 
+    [Theory]
+    [InlineData(-1, 0)]
+    [InlineData(0, 1)]
+    public void A_topic_is_purged_when_it_has_been_kept_for_its_whole_period(long lateMs, int purged)
+    {
+        var cluster = new KeepingCluster();
+        KeptTopic kept = Delete(cluster)!;
+
+        Assert.Equal(purged, KeepingRules.FindExpired(cluster.Image.KeptTopics, periodMs => kept.DeletedAtMs + periodMs + lateMs).Count);
+    }
+
     private static KeptTopic? Delete(KeepingCluster cluster)
     {
         var record = new RemoveTopicRecord { TopicId = Id };

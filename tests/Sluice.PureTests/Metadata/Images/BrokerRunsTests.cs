@@ -32,6 +32,25 @@ public sealed class BrokerRunsTests
         Assert.Equal((false, true), (runs.Contains(IdOf(1)), runs.Contains(IdOf(2))));
     }
 
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(10, false)]
+    public void A_run_of_an_unknown_broker_may_have_been_forgotten_only_if_it_is_older_than_all(long epoch, bool mayBeForgotten) =>
+        Assert.Equal(mayBeForgotten, Replay([Run(1, 10)]).BrokerRuns.MayHaveForgotten(brokerId: 2, epoch));
+
+    [Fact]
+    public void Earlier_runs_and_deleted_tiered_topics_each_count_as_a_change()
+    {
+        NoOpRecord[] records = [new(), new() { EarlierRuns = [new() { BrokerId = 1 }] }, new() { DeletedTieredTopics = [IdOf(1)] }];
+
+        Assert.Equal([true, false, false], records.Select(static record =>
+        {
+            var delta = new MetadataDelta(MetadataImage.Empty);
+            delta.Replay(record);
+            return delta.IsEmpty;
+        }));
+    }
+
     private static Uuid IdOf(int epoch) => new(1, (ulong)epoch);
 
     private static RegisterBrokerRecord Run(int brokerId, int epoch) =>

@@ -219,6 +219,59 @@ public sealed class IsrRuleTests
         Assert.Equal(lowWatermark, leader.FindLowWatermark(ownStart, alive.Contains));
     }
 
+    /// <summary>With a minimum of 3, the high watermark stands still at 40. Broker 3 is out of sync, and has nothing.</summary>
+    [Theory]
+    [InlineData(1, 100, true)]
+    [InlineData(1, 99, false)]
+    [InlineData(3, 100, true)]
+    [InlineData(3, 99, false)]
+    public void The_leadership_is_offered_when_the_in_sync_followers_have_all_records(int minimum, long fetched, bool isOffered)
+    {
+        PartitionLeader leader = Lead([1, 2]);
+        leader.MinInSyncReplicas = minimum;
+        Fetch(leader, 2, fetched, atMs: 0);
+
+        Assert.Equal((isOffered, isOffered), (leader.TryOfferHandover(100) is { IsDrained: true, Isr: [1, 2] }, leader.HasOfferedHandover));
+    }
+
+    [Fact]
+    public void No_offer_is_made_while_the_leader_has_not_flushed_what_its_followers_have()
+    {
+        var leader = new PartitionLeader(1, flushBeforeAck: true, Assignment([1, 2]), new LeaderLogState(100, 40, 40), At(0));
+        Fetch(leader, 2, 100, atMs: 0);
+
+        Assert.False(leader.HaveFollowersReached(100));
+    }
+
+    [Fact]
+    public void No_successors_are_proposed_beside_another_proposal()
+    {
+        PartitionLeader leader = Lead([1, 2, 3]);
+        Fetch(leader, 2, 100, atMs: 0);
+
+        Assert.Equal([1, 2], leader.TryProposeSuccessors(100)!.Isr);
+        Assert.Null(leader.TryProposeSuccessors(100));
+    }
+
+    [Theory]
+    [InlineData(new[] { 1, 2, 3 }, 2, new[] { 2 }, false)]
+    [InlineData(new[] { 1, 2, 3 }, 2, new[] { 2, 3 }, true)]
+    [InlineData(new[] { 1, 2 }, 2, new[] { 2 }, true)]
+    [InlineData(new[] { 1, 2 }, 2, new[] { 3 }, false)]
+    [InlineData(new[] { 1 }, 2, new[] { 3 }, true)]
+    [InlineData(new[] { 1 }, 2, new int[0], false)]
+    public void A_full_follower_is_needed_while_too_few_in_sync_replicas_have_room(int[] isr, int minimum, int[] full, bool isNeeded)
+    {
+        PartitionLeader leader = Lead(isr);
+        leader.MinInSyncReplicas = minimum;
+
+        foreach (int id in full) leader.OnFollowerFetch(new ReplicaFetch(id, 70 + id, 0, 0, true) { UsesReserve = true }, At(0), out _);
+        Assert.Equal(isNeeded, leader.NeedsReserveOfFollower);
+
+        foreach (int id in full) Fetch(leader, id, 0, atMs: 0);
+        Assert.False(leader.NeedsReserveOfFollower);
+    }
+
     private static Instant At(int ms) => new Instant(0).PlusMs(ms);
 
     private static PartitionAssignment Assignment(int[] isr, bool isRecovering = false) => new(5, 9, [1, 2, 3], isr, isRecovering);
