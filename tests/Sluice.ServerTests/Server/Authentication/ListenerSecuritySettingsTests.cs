@@ -1,3 +1,4 @@
+using Sluice.Server.Network.Authentication;
 using Sluice.Server.Settings;
 using Sluice.Storage.Checkpoints;
 using Xunit;
@@ -54,5 +55,35 @@ public sealed class ListenerSecuritySettingsTests
         var properties = new ServerProperties();
         EnvironmentSettings.Apply([new("KAFKA_OPTS", options)], properties);
         Assert.Equal("/etc/jaas", properties.ToDictionary()[OwnSettings.JaasFile]);
+    }
+
+    /// <summary>The settings of OAuth are written without their common prefix.</summary>
+    [Theory]
+    [InlineData("SSL", "ssl.client.auth=required", "ssl.truststore.location")]
+    [InlineData("SSL", "ssl.client.auth=requested ssl.ca.location=probe", "ssl.truststore.location")]
+    [InlineData("SSL", "ssl.client.auth=required ssl.ca.location=/ca", null)]
+    [InlineData("SSL", "ssl.client.auth=required ssl.truststore.location=/ca", null)]
+    [InlineData("SSL", "ssl.client.auth=none", null)]
+    [InlineData("PLAINTEXT", "ssl.client.auth=required jwks.endpoint.url=file:/keys", null)]
+    [InlineData("SASL_SSL", "", null)]
+    [InlineData("SASL_SSL", "jwks.endpoint.url=file:/keys", "expected.issuer")]
+    [InlineData("SASL_SSL", "jwks.endpoint.url=file:/keys sasl.enabled.mechanisms=PLAIN", null)]
+    [InlineData("SASL_SSL", "jwks.endpoint.url=file:/keys expected.issuer=i", null)]
+    [InlineData("SASL_SSL", "jwks.endpoint.url=file:/keys allow.unverified.issuer=true", null)]
+    [InlineData("SASL_SSL", "jwks.endpoint.url=file:/keys expected.issuer=i allow.unverified.audience=false", "expected.audience")]
+    public void A_listener_that_would_let_strangers_in_is_found_without_reading_a_file(string protocol, string lines, string? missing)
+    {
+        var properties = new ServerProperties();
+        string file = "process.roles=broker node.id=1 controller.listener.names=C controller.quorum.bootstrap.servers=c:9093 "
+            + $"listeners=B://b:9091,L://b:9092 listener.security.protocol.map=B:PLAINTEXT,C:PLAINTEXT,L:{protocol} "
+            + $"inter.broker.listener.name=B sasl.enabled.mechanisms=OAUTHBEARER {lines}";
+        foreach (string[] line in file.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static line => line.Split('=')))
+            properties.Set(FullName(line[0]), line[1], "file");
+
+        var found = SecurityTrial.FindOpenListeners(BrokerSettings.Read(properties, "b"), SteppedNode.Running().Node!.Parts.Seams);
+
+        Assert.Equal(missing is null ? [] : [FullName(missing)], found.Select(static problem => problem.Setting));
+
+        static string FullName(string name) => name.Split('.')[0] is "jwks" or "expected" or "allow" ? $"sasl.oauthbearer.{name}" : name;
     }
 }

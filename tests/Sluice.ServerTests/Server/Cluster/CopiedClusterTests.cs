@@ -1,3 +1,4 @@
+using Sluice.Metadata.Health;
 using Sluice.Server.Replicas.Tiering;
 using Sluice.Storage.Disks.Memory;
 using Xunit;
@@ -172,6 +173,24 @@ public sealed class CopiedClusterTests : TwoTieredClusters
         Leader!.Connect().DeleteTopic("t");
         RunFor(2 * SettleMs);
         Assert.Equal(1, StoredSegments);
+    }
+
+    [Fact]
+    public void The_finding_of_a_hold_names_a_topic_the_end_of_the_hold_and_the_way_to_end_it_now()
+    {
+        Start(1, "a", "b");
+        Restart(First);
+        Client.DeleteRecords("t", 0, 1);
+        RunUntil(() => FindingsOf(First).Count > 0);
+        long untilMs = First.Broker!.Parts.Tiering!.Needs.Others!.Single().UntilMs!.Value;
+
+        NodeFinding finding = Assert.Single(FindingsOf(First));
+
+        Assert.Contains("such as those of t, because", finding.Cause, StringComparison.Ordinal);
+        Assert.StartsWith("Clients can't read them.", finding.Effect, StringComparison.Ordinal);
+        Assert.EndsWith($":{untilMs / 60_000 % 60:D2} UTC.", finding.Effect, StringComparison.Ordinal);
+        ClaimStore(First);
+        RunUntil(() => StoredSegments == 1 && FindingsOf(First).Count == 0);
     }
 
     private void Restart(SteppedMember member)

@@ -1,8 +1,13 @@
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Base.Transports;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Admin.Topics;
 using Sluice.Server.Settings;
 using Sluice.Stepped;
 using Sluice.Storage.Logs;
+using Sluice.Tests.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
@@ -73,9 +78,58 @@ public sealed class FlushTimingTests
         Assert.Equal(20, TimeFlushes().Flushes[0].MedianMicros / 1000);
     }
 
+    [Fact]
+    public void A_result_is_used_again_for_exactly_five_seconds_and_a_probe_that_fails_says_why_and_ends_its_lane()
+    {
+        var time = new ManualTimeProvider();
+        var scheduler = new CountingScheduler(new SteppingScheduler(time, new Prng(1)));
+        using var log = new LogFixture();
+        var timer = new FlushTimer(log.Directory, Node.Broker!.Parts.Seams with { Disk = log.Disk, Scheduler = scheduler });
+        (string Failure, int Lanes) Probe(long afterMs)
+        {
+            time.AdvanceMs(afterMs);
+            timer.Begin(time.Now);
+            scheduler.Stepping.RunUntilIdle();
+            Assert.Equal(log.Root, timer.Result!.LogDir);
+            return (timer.Result.Failure, scheduler.Lanes);
+        }
+
+        Assert.Equal(("", 0), Probe(afterMs: 0));
+        log.Memory.Interleave = static () => throw new InvalidOperationException("broken");
+        Assert.Equal([("", 0), ("broken", 0)], [Probe(afterMs: 4_999), Probe(afterMs: 1)]);
+        log.Memory.Interleave = null;
+        scheduler.HasThreads = false;
+        Assert.Equal(("The system has no thread for the test", 0), Probe(afterMs: 5_000));
+    }
+
     private SickDisk Delay(string directory, int? delayMs) =>
         new(_cluster, Node, operation => operation.Path == $"{directory}/{FlushProbe.FileName}", delayMs);
 
     private DescribeLogDirsResponse TimeFlushes() =>
         Node.Connect().Call<DescribeLogDirsResponse>(ApiKey.DescribeLogDirs, 4, new DescribeLogDirsRequest { TimesFlushes = true });
+
+    private sealed class CountingScheduler(SteppingScheduler stepping) : IScheduler
+    {
+        public SteppingScheduler Stepping => stepping;
+
+        public int Lanes { get; private set; }
+
+        public bool HasThreads { get; set; } = true;
+
+        public TimeProvider Time => stepping.Time;
+
+        public Action? Interleave => null;
+
+        public Lane Create(LaneSettings settings, ILaneOwner owner, ITransport? transport, Action<Lane, Exception> fault)
+        {
+            Lanes += HasThreads ? 1 : throw new IOException();
+            return stepping.Create(settings, owner, transport, fault);
+        }
+
+        public void Stop(Lane lane)
+        {
+            Lanes--;
+            stepping.Stop(lane);
+        }
+    }
 }

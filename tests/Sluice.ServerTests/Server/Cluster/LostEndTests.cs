@@ -1,10 +1,13 @@
+using Microsoft.Extensions.Logging;
 using Sluice.Metadata.Health;
 using Sluice.Server.Replicas.Losses;
+using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Settings;
 using Sluice.Stepped;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Journal;
+using Sluice.Tests.Server.Partitions;
 using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
@@ -166,6 +169,74 @@ public sealed class LostEndTests
         Pass(TimeSpan.FromHours(1));
 
         Assert.Empty(Findings);
+    }
+
+    [Theory]
+    [InlineData(9, false, true)]
+    [InlineData(10, false, false)]
+    [InlineData(10, true, true)]
+    public void A_log_is_watched_if_it_is_shorter_than_was_committed_or_may_lack_writes(long end, bool mayLackWrites, bool isWatched) =>
+        Assert.Equal(isWatched, new SuspectEnd(end, CommittedEnd: 10, LeaderEpoch: 1) { MayLackWrites = mayLackWrites }.NeedsWatching);
+
+    [Theory]
+    [InlineData(10, "t-9 (offsets 3-6).")]
+    [InlineData(12, "t-9 (offsets 3-6) and 2 more, which the node's log names.")]
+    public void A_finding_names_ten_partitions_and_those_of_users_first(int count, string ending)
+    {
+        using var fixture = new PartitionFixture();
+        Partition[] partitions = [.. Enumerable.Range(0, count).Reverse().Select(index => new Partition(
+            new(index < 10 ? Topic : "__consumer_offsets", index), default, log: null, fixture.Partition.Services))];
+
+        NodeFinding lost = Assert.Single(LossFindings.Of([.. partitions.Select(static one => (one, new LostEnd(3, 7)))], nodeId: 5));
+        NodeFinding missing = Assert.Single(LossFindings.OfMissing(partitions, nodeId: 5));
+
+        Assert.EndsWith(ending, lost.Cause, StringComparison.Ordinal);
+        Assert.EndsWith(count == 10 ? "t-8, t-9." : "t-7 and 2 more, which the node's log names.", missing.Cause, StringComparison.Ordinal);
+        Assert.Equal((5, false, "replica-missing", true), (lost.NodeId, lost.IsProblem, missing.Kind, missing.IsProblem));
+    }
+
+    [Theory]
+    [InlineData(true, "These topics flush now.")]
+    [InlineData(false, "To prevent this, remove")]
+    public void A_possible_loss_is_a_warning_whose_advice_depends_on_whether_the_topics_flush(bool flushes, string advice)
+    {
+        using var fixture = new PartitionFixture(flushBeforeAck: flushes);
+
+        NodeFinding finding = Assert.Single(LossFindings.Of([(fixture.Partition, new LostEnd(3, null))], nodeId: 5));
+
+        Assert.Equal(("records-maybe-lost", false), (finding.Kind, finding.IsProblem));
+        Assert.EndsWith("flushed: t-0 (from offset 3).", finding.Cause, StringComparison.Ordinal);
+        Assert.StartsWith("The node can't tell", finding.Effect, StringComparison.Ordinal);
+        Assert.Contains(advice, finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "t-0 has lost committed records (offsets 0-2).")]
+    [InlineData(false, "t-0 may have lost acknowledged records that were not flushed (from offset 0).")]
+    public void The_log_of_the_node_names_each_loss_once(bool isNoted, string line)
+    {
+        Write(nodes: 1, flushes: false, waitsForCheckpoint: isNoted);
+        _cluster.Log.Level = LogLevel.Information;
+
+        CutPower([First]);
+
+        Assert.Single(_cluster.Log.Lines, one => one.StartsWith(line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_only_replica_without_its_folder_is_reported_until_its_topic_is_deleted()
+    {
+        Write(nodes: 1, flushes: true, waitsForCheckpoint: true);
+        First.Kill();
+        First.Disk.DeleteDirectory($"{First.LogDirs[0]}/t-0");
+        First.Start();
+        WaitFor(() => First.IsServing && IsReported());
+
+        First.Connect().DeleteTopic(Topic);
+
+        WaitFor(() => !IsReported());
+
+        bool IsReported() => First.Broker!.View.Standing.Findings.Any(static finding => finding.Kind == "replica-missing");
     }
 
     private void Write(int nodes, bool flushes, bool waitsForCheckpoint, bool hasFlushedEarlier = false)

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
@@ -256,6 +257,100 @@ public sealed class PlannedMoveTests
         client.AlterBrokers((DemotedBrokers.DrainedSetting, $"{_former.Id}"));
 
         Assert.True(_cluster.RunUntil(() => Controller.Metadata!.Image.Topics.RolesOf(_former.Id).Leaders == 0));
+    }
+
+    [Fact]
+    public void Fifty_partitions_hold_their_writes_at_a_time_and_no_further_ones_while_the_controller_is_silent()
+    {
+        _former.Connect().CreateTopic("many", partitions: 120, replicas: 2);
+        Pass(3_000);
+        _former.Connect().AlterBrokers((DemotedBrokers.DrainedSetting, $"{_former.Id}"));
+        Assert.True(_cluster.RunUntil(() => _former.Broker!.View.Image.Topics.HasAny(PartitionTrait.HandingOver)));
+
+        _cluster.Links.Cut(_former.Host, Controller.Host);
+        Pass(12_000);
+
+        Assert.Equal(50, _former.Broker!.View.Topics.Topics.Sum(
+            static topic => topic.Partitions.ToArray().Count(static partition => partition?.Leader is { HasOfferedHandover: true })));
+    }
+
+    [Fact]
+    public void The_controller_stops_waiting_for_a_leader_that_turns_out_to_know_no_handovers()
+    {
+        HoldWithoutController();
+
+        Controller.Metadata!.Active!.Controller.View.Reports.Of(_former.Id)!.CannotHandOver = true;
+
+        Assert.True(_cluster.RunUntil(() => State.Leader == _next.Id, maxMs: 1_500));
+    }
+
+    [Fact]
+    public void Held_writes_go_on_at_once_when_the_move_is_called_off()
+    {
+        WriteWhileFollowerIsCutOff();
+        Assign(_next.Id);
+        Pass(100);
+        _cluster.Links.Cut(_former.Host, Controller.Host);
+        Reconnect();
+        Assert.True(_cluster.RunUntil(() => _former.Broker!.View.Topics.Find(Topic)![0]!.Leader!.HasOfferedHandover));
+        Send("held", acks: -1);
+
+        Assign(_former.Id, _next.Id);
+        _cluster.Links.Repair(_former.Host, Controller.Host);
+        long beganMs = _cluster.NowMs;
+
+        Assert.Equal(ErrorCode.None, Receive());
+        Assert.InRange(_cluster.NowMs - beganMs, 0, 900);
+    }
+
+    [Theory]
+    [InlineData("idempotent", "has the error NOT_LEADER_OR_FOLLOWER.")]
+    [InlineData("too large", "has the error NOT_LEADER_OR_FOLLOWER.")]
+    [InlineData("corrupt", "passing the records on to its leader has ended with the error CORRUPT_MESSAGE.")]
+    [InlineData("leader gone", "passing the records on to its leader has ended with the error N")]
+    public void A_record_without_acks_that_cannot_be_passed_on_closes_its_connection_with_the_reason(string obstacle, string reason)
+    {
+        _producer.AlterTopic(Topic, ("max.message.bytes", "200"));
+        BeginElection();
+        Pass(3_000);
+        _cluster.Log.Level = LogLevel.Debug;
+        string value = new('b', obstacle == "too large" ? 200 : 1);
+        byte[] batch = obstacle == "idempotent" ? Batches.Idempotent(1, 0, 0, value) : Batches.Of(value);
+        if (obstacle == "corrupt") batch[^2] ^= 1;
+        if (obstacle == "leader gone") _next.Kill();
+
+        _producer.Send(ApiKey.Produce, SteppedRequests.ProduceVersion, SteppedRequests.ProduceOf(Topic, 0, batch, acks: 0));
+
+        Assert.True(_cluster.RunUntil(() => _cluster.Log.Lines.Any(line => line.Contains(reason, StringComparison.Ordinal)), 500));
+    }
+
+    [Fact]
+    public void One_request_is_passed_on_for_several_topics_and_partitions_and_megabytes_keep_their_order()
+    {
+        _producer.CreateTopic("other", partitions: 4, replicas: 2);
+        Pass(3_000);
+        int[] moved = [.. Enumerable.Range(0, 4).Where(i => _former.Broker!.View.Topics.Find("other")![i]!.Leader is not null)];
+        _producer.AlterBrokers((DemotedBrokers.DrainedSetting, $"{_former.Id}"));
+        Pass(3_000);
+        _producer.IsReading = false;
+
+        foreach (char value in "bcdefg")
+        {
+            ProduceRequest request = SteppedRequests.ProduceOf(Topic, 0, Batches.Of(new string(value, 600_000)), acks: 0);
+            request.TopicData.Add(new() { Name = "other" });
+            foreach (int i in moved) request.TopicData[1].PartitionData.Add(new() { Index = i, Records = Batches.Of($"{value}") });
+            _producer.Send(ApiKey.Produce, SteppedRequests.ProduceVersion, request);
+        }
+
+        _cluster.RunUntil(() => !_producer.Pump() && _producer.BytesUnsent == 0);
+        Assert.Equal("abcdefg", string.Concat(ReadAfterMove().Select(static value => value[0])));
+        Assert.Equal(
+            ["bcdefg", "bcdefg"],
+            moved.Select(i => string.Concat(_next.Connect().ReadAll("other", i).Select(static one => one.Value))));
+        Assert.All(_former.Broker!.Parts.Network.Loops, static loop => Assert.DoesNotContain(loop.Forwarders, static one => one.IsBusy));
+        _producer.Close();
+        Pass(100);
+        Assert.All(_former.Broker.Parts.Network.Loops, static loop => Assert.Empty(loop.Forwarders));
     }
 
     private void Begin(string move)

@@ -1,9 +1,11 @@
+using Microsoft.Extensions.Logging;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Journal;
+using Sluice.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
@@ -219,6 +221,67 @@ public sealed class SharedFlushTests
 
         static IEnumerable<long> Sizes(SteppedMember member) =>
             Enumerable.Range(0, Partitions).Select(i => member.Disk.Find($"{member.LogDirs[0]}/t-{i}/{0:D20}.log")?.Length ?? 0);
+    }
+
+    [Fact]
+    public void A_file_is_retired_thirty_seconds_after_its_first_entry_and_deleted_after_thirty_more_without_a_use()
+    {
+        SteppedNode node = Start();
+        string first = Journals(node)[0];
+        node.RunFor(29_000);
+        ProduceToAll(node.Connect(), "c");
+
+        Assert.Equal(["in use", "spare", "spare", "none"], ((int[])[0, 2_000, 28_000, 2_000]).Select(ms =>
+        {
+            node.RunFor(ms);
+            return Journals(node) is [var path] ? path == first ? "in use" : "spare" : "none";
+        }));
+    }
+
+    [Fact]
+    public void A_full_file_is_sealed_at_once_but_not_while_the_one_before_is_retired()
+    {
+        SteppedNode node = Start();
+        SteppedClient client = node.Connect();
+        node.Disk.ResumeIntervalBytes = 1_000;
+        node.Scheduler.Held = static lane => lane.StartsWith("journal-", StringComparison.Ordinal);
+
+        foreach (char value in "cdefghijk") Assert.Equal(Partitions, ProduceToAll(client, $"{value}"));
+
+        Assert.Equal(2, Journals(node).Length);
+        node.Crash(CrashPolicies.LoseUnsynced);
+        AssertAllHave(node, "abcdefghijk");
+    }
+
+    [Fact]
+    public void The_revocations_of_a_deleted_topic_go_with_their_entries_and_a_failure_to_delete_them_stops_the_directory()
+    {
+        SteppedNode node = Start(("log.dirs", "/a"), ("metadata.log.dir", "/m"));
+        node.Connect().DeleteTopic("t");
+        node.RunFor(1_000);
+        Assert.Equal(1 + Partitions, Journals(node).Length);
+        LogDirectory directory = node.Node!.Parts.Housekeeping.Spaces.Keys.Single();
+        node.Disk.Faults = new NthOperationFault(DiskOperationKind.Delete, Partitions, new(DiskFailure.Io), ".revoked");
+
+        node.Scheduler.RunUntil(() => directory.IsOffline, int.MaxValue / 1_000);
+
+        Assert.Equal((true, 2), (directory.IsOffline, Journals(node).Length));
+    }
+
+    [Fact]
+    public void A_start_says_what_it_has_replayed_and_which_folder_it_misses()
+    {
+        SteppedNode node = Start();
+        node.RunFor(6_000);
+        node.Crash(CrashPolicies.LoseUnsynced);
+        node.Disk.Rename("/data/t-0", "/elsewhere");
+        node.Log.Level = LogLevel.Information;
+
+        node.Start();
+
+        long bytes = 2 * (Partitions - 1) * Batches.Of("a").Length;
+        foreach (string start in (string[])[$"Wrote {bytes} bytes from the journal of /data ", "The folder /data/t-0 is missing or cannot"])
+            Assert.Single(node.Log.Lines, line => line.StartsWith(start, StringComparison.Ordinal));
     }
 
     private static SteppedCluster StartCluster(int partitions)

@@ -33,6 +33,7 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
             FollowerThrottle = new ReplicationThrottle(samples: 11, windowSeconds: 1, _time),
             OnLeadershipChanged = partition => LeaderEpochs.Add(partition.LeaderEpoch),
             RequestFlush = _ => FlushRequests++,
+            OnIsrProposed = (_, proposal) => Proposals.Add(proposal),
         });
         Lead(epoch: 0);
     }
@@ -43,6 +44,9 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
     public List<int> LeaderEpochs { get; } = [];
 
     public int FlushRequests { get; private set; }
+
+    /// <summary>What the leader has asked of the controller.</summary>
+    public List<IsrProposal> Proposals { get; } = [];
 
     public Lane Loop { get; }
 
@@ -66,6 +70,14 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
     public void Post(LogDirectory directory, ulong key, ILaneWork work) => DirectoryLane.Post(work);
 
     public void Lead(int epoch) => Partition.Lead(1, new PartitionAssignment(epoch, epoch, [1], [1], IsRecovering: false), Loop);
+
+    /// <summary>Lets time pass, and runs all work. A lane reads the clock only in a step.</summary>
+    public void Pass(long milliseconds)
+    {
+        _time.AdvanceMs(milliseconds);
+        Loop.Post(static _ => { });
+        Scheduler.RunUntilIdle();
+    }
 
     /// <summary>Stages a batch as a processor loop does.</summary>
     public void Add(int slot, AppendCollector? stage = null)

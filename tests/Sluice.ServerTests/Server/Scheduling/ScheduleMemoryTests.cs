@@ -1,7 +1,9 @@
 using Sluice.Base.Buffers;
 using Sluice.Coordination.Scheduling;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Scheduling;
 using Sluice.Tests.Coordination;
 using Sluice.Tests.Server.Stepped;
@@ -115,6 +117,99 @@ public sealed class ScheduleMemoryTests
         _broker.Node.RunFor(70_000);
 
         Assert.InRange(_broker.Node.Metrics()[Overdue], 68, 71);
+    }
+
+    [Fact]
+    public void A_batch_counts_until_the_replay_has_passed_it_even_if_the_replay_is_quicker_than_its_report()
+    {
+        var memory = MemoryAccount.Fixed();
+        var backlog = new ScheduleBacklog(memory);
+        backlog.OnAppended(endOffset: 3, records: 3);
+        backlog.OnAppended(endOffset: 5, records: 2);
+
+        backlog.ReleaseBelow(3);
+        backlog.ReleaseBelow(0);
+        backlog.OnAppended(endOffset: 3, records: 1);
+        Assert.Equal(2 * PendingTable.BytesPerRecord, memory.UsedBytes);
+
+        backlog.ReleaseBelow(5);
+        Assert.Equal(0, memory.UsedBytes);
+    }
+
+    [Theory]
+    [InlineData("pause")]
+    [InlineData("deletion")]
+    public void Records_behind_an_open_transaction_stop_counting_when_their_scheduler_ends(string end)
+    {
+        Assert.Equal(ErrorCode.None, _broker.Client.Ask(OpenTransaction(_broker.Client.InitTransactions())));
+        _broker.Produce(("k", "v", _broker.In(0)));
+        Assert.InRange(_broker.Memory.ScheduledRecords.UsedBytes, PendingTable.BytesPerRecord, 2 * PendingTable.BytesPerRecord);
+        var backlogs = _broker.Node.Node!.View.Topics.Find("later")![0]!.Services.ScheduleBacklogs;
+
+        if (end == "pause") _broker.SetTarget(null);
+        else _broker.Client.DeleteTopic("later");
+        _broker.Node.RunFor(100);
+
+        Assert.Equal(0, _broker.Memory.ScheduledRecords.UsedBytes);
+        Assert.True(end == "pause" || backlogs.IsEmpty);
+    }
+
+    [Fact]
+    public void Pauses_are_one_warning_that_counts_only_the_topics_with_records()
+    {
+        foreach (string topic in (string[])["empty", "other"]) _broker.Client.CreateTopic(topic, 1, (ScheduleSettings.Target, "due"));
+        _broker.Produce(("k", "v", _broker.In(3_600_000)));
+        _broker.Client.Produce("other", 0, ScheduleRecords.Batch("k", "v", _broker.In(3_600_000), timestampMs: _broker.Node.NowMs));
+
+        Assert.Equal([null, "because it has no target.", "because it has no target. In all, 2 are paused."],
+            ((string[])["empty", "other", "later"]).Select(topic =>
+            {
+                _broker.Client.AlterTopic(topic, (ScheduleSettings.Target, null));
+                _broker.Node.RunFor(3_000);
+                return _broker.Finding("schedule-paused")?.Cause.Split(", ", 2)[1];
+            }));
+        Assert.False(_broker.Finding("schedule-paused")!.IsProblem);
+    }
+
+    [Fact]
+    public void A_partly_loaded_partition_counts_all_records_and_says_that_a_search_may_have_more_matches()
+    {
+        _broker.Produce(Enumerable.Range(0, Count).Select(i => ((string?)"k", "v", _broker.In(3_600_000, $"{i}"))));
+        ReloadWithoutMemory();
+        _broker.Node.RunFor(1_000);
+        DescribeProducersRequestScheduled[] queries =
+        [
+            new() { Limit = 0 }, new() { Limit = 9, Offset = 0 }, new() { Limit = 9, Key = [(byte)'k'], Id = [(byte)'0'] },
+            new() { Limit = 9, Search = new() { Id = [(byte)'0'] } }, new() { Limit = Count },
+        ];
+
+        Assert.Equal(
+            [(0, true), (1, false), (1, false), (1, true), (ScheduleReplay.MinKeptRecords, true)],
+            queries.Select(query => _broker.List(query).Scheduled).Select(static page => (page.Records.Count, page.HasMore)));
+        Assert.Equal(Count, _broker.Node.Metrics()["sluice_schedule_pending_records{topic=\"later\"}"]);
+    }
+
+    [Fact]
+    public void A_leader_without_memory_reads_its_log_again_only_when_half_of_its_records_have_gone_and_not_at_once()
+    {
+        _broker.Produce(Enumerable.Range(0, Count).Select(i => ((string?)"k", "v", _broker.In(3_600_000, $"{i}"))));
+        ReloadWithoutMemory();
+        _broker.Produce(Cancel(Enumerable.Range(0, 499)));
+        Assert.Equal(501, CountLoadedAfter(31_000));
+
+        _broker.Produce(Cancel([499]));
+        Assert.InRange(CountLoadedAfter(100), 500, 1_000);
+        long readBefore = _broker.Node.Meter!.ReadBytes;
+        _broker.Node.RunFor(25_000);
+
+        Assert.InRange(_broker.Node.Meter.ReadBytes - readBefore, 0, _broker.Log.SizeBytes / 2);
+        Assert.InRange(CountLoadedAfter(36_000), 501, 1_000);
+
+        long CountLoadedAfter(int ms)
+        {
+            _broker.Node.RunFor(ms);
+            return _broker.Memory.ScheduledRecords.UsedBytes / PendingTable.BytesPerRecord;
+        }
     }
 
     private static IEnumerable<(string?, string, string)> Cancel(IEnumerable<int> ids, string key = "k") =>

@@ -1,6 +1,9 @@
 using System.Text;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
+using Sluice.Server.Scheduling;
+using Sluice.Tests.Coordination;
 using Xunit;
 
 namespace Sluice.Tests.Server.Scheduling;
@@ -64,6 +67,133 @@ public sealed class ScheduleSearchTests
 
         Assert.InRange(_broker.Node.Meter.ReadBytes - readBefore, 0, _broker.Log.SizeBytes / 10);
         Assert.Equal(1, _broker.Node.Node!.Parts.View.Current.Topics.Find("due")![0]!.Log!.LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(0, "", true)]
+    [InlineData(-1, "", true)]
+    [InlineData(1, "3", true)]
+    [InlineData(3, "314", true)]
+    [InlineData(5, "31402", false)]
+    public void A_page_has_the_records_that_are_due_first_and_says_whether_more_follow(int limit, string offsets, bool hasMore)
+    {
+        _broker.Produce(((int[])[3, 2, 3, 1, 2]).Select(hours => ((string?)"k", "v", _broker.In(hours * HourMs))));
+
+        Assert.All([new() { Limit = limit }, ByKey("k", limit)], (DescribeProducersRequestScheduled query) =>
+        {
+            DescribeProducersResponseScheduled page = _broker.List(query).Scheduled;
+            Assert.Equal((offsets, hasMore), (string.Concat(page.Records.Select(static one => one.Offset)), page.HasMore));
+            Assert.Equal((true, true, 5, 0), (page.IsIncluded, page.IsSearched, page.PendingCount, page.HeldCount));
+        });
+    }
+
+    [Fact]
+    public void A_search_finds_a_record_by_its_offset_or_because_it_is_held()
+    {
+        _broker.Produce(("k", "small", _broker.In(HourMs)), ("k", new string('x', 2_000), _broker.In(1_000)));
+        Assert.Equal(("", ""), (Find(new() { Search = new() { OnlyHeld = true } }), Find(new() { Offset = 2 })));
+        _broker.Client.AlterTopic("due", ("max.message.bytes", "1000"));
+        _broker.Node.RunFor(2_000);
+
+        Assert.Equal(("1", "0"), (Find(new() { Search = new() { OnlyHeld = true } }), Find(new() { Offset = 0 })));
+        Assert.Equal(("10", "0"), (Find(new() { Search = ByKey("k").Search }), Find(new() { Offset = 0, Search = ByKey("k").Search })));
+
+        string Find(DescribeProducersRequestScheduled query)
+        {
+            query.Limit = 9;
+            return string.Concat(_broker.List(query).Scheduled.Records.Select(static one => one.Offset));
+        }
+    }
+
+    [Fact]
+    public void A_listed_record_has_its_key_its_id_and_the_start_of_its_value()
+    {
+        _broker.Produce(("k", new string('x', 2_000), _broker.In(HourMs, "id")));
+        _broker.Produce((null, "v", _broker.In(2 * HourMs)));
+
+        Assert.Equal(
+            [(1, 2, 1_024, 2_000, false), (null, null, 1, 1, false)],
+            _broker.List(new() { Limit = 9 }).Scheduled.Records.Select(
+                static one => (one.Key?.Length, one.Id?.Length, one.Value!.Length, one.ValueBytes, one.IsDelivering)));
+    }
+
+    [Fact]
+    public void A_page_ends_when_its_records_have_eight_megabytes()
+    {
+        for (int i = 0; i < 10; i++) _broker.Produce(("k", new string('x', 1_000_000), _broker.In(HourMs)));
+
+        DescribeProducersResponseScheduled page = _broker.List(ByKey("k")).Scheduled;
+
+        Assert.Equal((9, true), (page.Records.Count, page.HasMore));
+    }
+
+    [Theory]
+    [InlineData(16, ErrorCode.None)]
+    [InlineData(17, ErrorCode.InvalidRequest)]
+    public void A_search_may_name_sixteen_keys(int keys, ErrorCode error)
+    {
+        DescribeProducersResponsePartition result =
+            _broker.List(new() { Limit = 1, Search = new() { Keys = [.. Enumerable.Repeat(ByKey("k").Search.Keys[0], keys)] } });
+
+        Assert.Equal((error, true, false), ((ErrorCode)result.ErrorCode, result.Scheduled.IsIncluded, result.Scheduled.HasMore));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_listing_that_meets_a_corrupt_batch_is_refused_with_the_reason(bool isSearch)
+    {
+        _broker.Produce(("k", "v", _broker.In(HourMs)));
+        _broker.Node.RunFor(100);
+        _broker.Node.Disk.FlipBit("/data/later-0/00000000000000000000.log", _broker.Log.SizeBytes - 1, bit: 0);
+
+        DescribeProducersResponsePartition result = _broker.List(isSearch ? ByKey("other") : new() { Limit = 1 });
+
+        Assert.Equal(
+            (ErrorCode.KafkaStorageError, ScheduleObstacle.OfRead(ErrorCode.CorruptMessage).Cause, true, 0),
+            ((ErrorCode)result.ErrorCode, result.ErrorMessage, result.Scheduled.IsIncluded, result.Scheduled.Records.Count));
+    }
+
+    [Fact]
+    public void Matches_from_all_parts_of_a_long_log_are_listed()
+    {
+        foreach (char key in "kxxkxk") _broker.Produce(($"{key}", new string('v', 600_000), _broker.In(HourMs)));
+
+        Assert.Equal([0, 3, 5], _broker.List(ByKey("k")).Scheduled.Records.Select(static record => record.Offset));
+    }
+
+    [Theory]
+    [InlineData("trim", ErrorCode.CoordinatorLoadInProgress)]
+    [InlineData("deletion", ErrorCode.NotLeaderOrFollower)]
+    public void A_listing_whose_records_go_before_they_are_read_asks_the_client_to_try_again(string change, ErrorCode error)
+    {
+        _broker.Produce(("k", "v", _broker.In(HourMs)));
+        _broker.Node.Scheduler.Held = static lane => lane.StartsWith("pool-", StringComparison.Ordinal);
+        SteppedClient client = _broker.Node.Connect();
+        client.Send(ApiKey.DescribeProducers, 0, SchedulingNode.Ask(new() { Limit = 1 }));
+        _broker.Node.RunFor(100);
+
+        if (change == "trim") _broker.Client.DeleteRecords("later", 0, 1);
+        else _broker.Client.DeleteTopic("later");
+        _broker.Node.Scheduler.Held = null;
+
+        var response = client.Receive<DescribeProducersResponse>(ApiKey.DescribeProducers, 0);
+        Assert.Equal(error, (ErrorCode)response.Topics[0].Partitions[0].ErrorCode);
+    }
+
+    [Fact]
+    public void A_reader_passes_over_records_whose_offsets_belong_to_others()
+    {
+        byte[] deltas = [0, 0, 9, 2, 1, 3];
+        byte[] batch = ScheduleRecords.Batch(deltas.Select(static _ => ((string?)"k", "v", "")));
+        int recordBytes = (batch.Length - RecordBatchHeader.Size) / deltas.Length;
+        for (int i = 0; i < deltas.Length; i++) batch[RecordBatchHeader.Size + (i * recordBytes) + 3] = (byte)(2 * deltas[i]);
+        RecordReader records = ScheduleRecords.Open(batch, out RecordBatchHeader header);
+        List<long> offsets = [];
+
+        for (long next = 0; ScheduleLog.ReadNext(in header, ref records, ref next);) offsets.Add(records.Offset);
+
+        Assert.Equal([0, 2, 3], offsets);
     }
 
     private static DescribeProducersRequestScheduled ByKey(string key, int limit = 100) =>

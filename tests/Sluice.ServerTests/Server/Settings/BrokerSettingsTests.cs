@@ -308,6 +308,34 @@ public sealed class BrokerSettingsTests
         Assert.Empty(BrokerSettings.Read(Properties([Apache]), "here").Warnings);
     }
 
+    [Theory]
+    [InlineData("broker,controller", "", true)]
+    [InlineData("broker,controller", "log.dirs=/a", false)]
+    [InlineData("broker,controller", "log.dir=/a", false)]
+    [InlineData("broker,controller", "metadata.log.dir=/a", true)]
+    [InlineData("controller", "metadata.log.dir=/a", false)]
+    [InlineData("controller", "", true)]
+    public void The_folder_in_tmp_is_named_only_if_data_would_be_there_unasked(string roles, string line, bool isNamed)
+    {
+        string[] listeners = roles == "controller" ? ["listeners=CONTROLLER://127.0.0.1:19293"] : [];
+
+        var settings = BrokerSettings.Read(Properties([.. Combined[..^1], $"process.roles={roles}", .. listeners, line]), "here");
+
+        Assert.Equal(isNamed ? "/tmp/kafka-logs" : null, settings.UnnamedDataFolder);
+    }
+
+    [Fact]
+    public void A_spin_time_that_is_set_is_not_judged_by_the_cost_of_a_wake_up() =>
+        Assert.Equal((25, null), (Read().Network.WakeUs, Read($"{OwnSettings.SpinUs}=50").Network.WakeUs));
+
+    [Fact]
+    public void A_line_that_is_not_text_is_refused_with_its_number()
+    {
+        var refusal = Assert.Throws<SettingsException>(() => ServerProperties.FromFile(Encoding.Latin1.GetBytes("a=b\nc=ü"), "f"));
+
+        Assert.Contains("line 2: this is not UTF-8 text. Save the file as UTF-8", refusal.Message, StringComparison.Ordinal);
+    }
+
     private static BrokerSettings Read(params string[] more) => BrokerSettings.Read(Properties(Combined.Concat(more)), "here");
 
     private static ServerProperties Properties(IEnumerable<string> lines) =>

@@ -1,6 +1,10 @@
+using System.Collections.Immutable;
+using Sluice.Coordination.Shards;
+using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Replicas;
 using Sluice.Tests.Server.Cluster;
 using Xunit;
 
@@ -80,6 +84,31 @@ public sealed class GrowingTopicTests
         AddPartition(client);
 
         Assert.Equal((ErrorCode.None, -1), client.FetchOffset("g", "t", 1));
+    }
+
+    [Fact]
+    public void Only_the_newest_ten_thousand_increases_are_remembered_and_no_other_change()
+    {
+        var topic = new Uuid(9, 9);
+        ImmutableList<PartitionIncrease> known = [.. Enumerable.Range(0, 10_000).Select(static i => new PartitionIncrease(default, 1, i))];
+        MetadataImage image = MetadataImage.Empty;
+        IMessage[][] changes =
+        [
+            [new TopicRecord { Name = "t", TopicId = topic }, Partition(0)], [Partition(1), Partition(2)],
+            [new PartitionChangeRecord { TopicId = topic, PartitionId = 0, Leader = -1 }],
+        ];
+
+        foreach (IMessage[] records in changes)
+        {
+            var delta = new MetadataDelta(image);
+            Array.ForEach(records, record => delta.Replay(record));
+            image = delta.Build(new Provenance(77, 0, 0));
+            known = RecentIncreases.Follow(known, delta.Before, image, delta.Topics);
+        }
+
+        Assert.Equal((10_000, 1, new PartitionIncrease(topic, From: 1, Version: 77)), (known.Count, known[0].Version, known[^1]));
+
+        PartitionRecord Partition(int index) => new() { TopicId = topic, PartitionId = index, Replicas = [1], Isr = [1], Leader = 1 };
     }
 
     private static SteppedClient Prepare(SteppedNode node)

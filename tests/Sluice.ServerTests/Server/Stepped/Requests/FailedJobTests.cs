@@ -2,9 +2,10 @@ using System.Text;
 using Sluice.Coordination.ShareStates;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Settings;
 using Xunit;
-using static Sluice.Stepped.SteppedLetters;
 using Member = Sluice.Tests.Server.Stepped.Requests.ShareFetchRequestTests.Member;
+using static Sluice.Stepped.SteppedLetters;
 
 namespace Sluice.Tests.Server.Stepped.Requests;
 
@@ -127,6 +128,25 @@ public sealed class FailedJobTests
 
         Assert.Equal(0, CountDeliveries());
         Assert.False(HasLetterTopic());
+    }
+
+    [Theory]
+    [InlineData("sluice-failed.jobs", "jobs")]
+    [InlineData("dlq.sluice-failed.j", "j")]
+    [InlineData("sluice-failed.", null)]
+    [InlineData("jobs-of-a-long-name", null)]
+    public void The_name_of_a_topic_for_failed_jobs_says_whose_they_are(string name, string? source) =>
+        Assert.Equal(source, FailedJobTopics.FindSource(name));
+
+    [Theory]
+    [InlineData(1 << 20, 32 << 20)]
+    [InlineData(64 << 20, (64 << 20) + (64 << 10))]
+    [InlineData(int.MaxValue, int.MaxValue)]
+    public void A_topic_for_failed_jobs_has_one_partition_and_room_for_the_largest_record_with_its_headers(int recordBytes, int letterBytes)
+    {
+        CreateTopicsRequestTopic topic = FailedJobTopics.Describe("t", replicas: 2, recordBytes);
+
+        Assert.Equal((1, 2, $"{letterBytes}"), (topic.NumPartitions, topic.ReplicationFactor, topic.Configs[^1].Value));
     }
 
     /// <summary>Starts one worker after the other, until one gets nothing. Each crashes after its fetch.</summary>
