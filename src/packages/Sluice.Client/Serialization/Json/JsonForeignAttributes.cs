@@ -84,26 +84,29 @@ internal static class JsonForeignAttributes
         {
             // The own name proves nothing if it is also the other name of another member.
             bool isClear = !others.ContainsKey(member.Name) && !Has(member.Name + Displaced);
-            var converter = new JsonDetour(readsNull: true, read: (ref reader, _) => isClear && IsFollowedBy(ref reader, member.Name)
-                ? name
+            var converter = new JsonDetour(readsNull: true, read: (ref reader, _) =>
+                isClear && reader.TrySkip() && IsNextName(reader, member.Name) ? name
                 : throw new JsonException($"\"{name}\" of {contract.Type} must be \"{member.Name}\" here."));
             contract.Properties.Add(JsonDetour.CreateProperty(contract, name, converter, get: null, static (_, _) => { }));
         }
 
         bool Has(string name) => contract.Properties.Any(one => !one.IsExtensionData && others.Comparer.Equals(one.Name, name));
 
-        static bool IsFollowedBy(ref Utf8JsonReader reader, string name) => reader.TrySkip()
-            && reader is var next && next.Read() && next.TokenType == JsonTokenType.PropertyName && next.ValueTextEquals(name);
+        static bool IsNextName(Utf8JsonReader copy, string name) =>
+            copy.Read() && copy.TokenType == JsonTokenType.PropertyName && copy.ValueTextEquals(name);
     }
 
     /// <summary>True if attributes hide or rename the member in values of the given type.</summary>
-    public static bool Overrule(JsonPropertyInfo property, Type owner, JsonForm form) =>
-        form != JsonForm.Plain && property.AttributeProvider is MemberInfo member && JsonMarks.Of(member, owner) is var marks
-        && (marks.IsHidden(IsLikeNewtonsoft) || (marks.Name is not null && form >= JsonForm.Renamed));
+    public static bool Overrule(JsonPropertyInfo property, Type owner, JsonForm form)
+    {
+        if (form == JsonForm.Plain || property.AttributeProvider is not MemberInfo member) return false;
+        var marks = JsonMarks.Of(member, owner);
+        return marks.IsHidden(IsLikeNewtonsoft) || (marks.Name is not null && form >= JsonForm.Renamed);
+    }
 
     /// <summary>True if a data contract has hidden a member that has no attribute, and no other member has its name.</summary>
     public static bool IsLeftOut(JsonPropertyInfo property, Type owner) => property is { Get: null, AttributeProvider: MemberInfo member }
-        && JsonMarks.Of(member, owner) is { IsUnchosen: true, IsIgnored: false } marks && !marks.HasOwn<JsonIgnoreAttribute>()
+        && JsonMarks.Of(member, owner) is { IsUnchosen: true, IsIgnoredByAnyLibrary: false }
         && !property.Name.EndsWith(Displaced, StringComparison.Ordinal);
 
     public static StringComparer GetComparer(JsonTypeInfo contract) =>
@@ -131,7 +134,7 @@ internal static class JsonForeignAttributes
             if (property is not { Get: not null, AttributeProvider: MemberInfo member }) continue;
             var marks = JsonMarks.Of(member, contract.Type);
             if (DescribeUnsupported(property, member, marks) is { } problem) return problem;
-            if (marks.HasOwn<JsonIncludeAttribute>() || (!marks.IsHidden() && FindCondition(contract, member) is null)) continue;
+            if (marks.HasOwn<JsonIncludeAttribute>() || (!marks.IsHidden() && FindCondition(contract.Type, member) is null)) continue;
             return $"is a key, and hides {member.Name}. To keep the bytes and partitions of earlier keys, mark the member with "
                 + "[JsonInclude]. To leave it out, which moves the keys, mark it with the [JsonIgnore] of System.Text.Json.";
         }
@@ -145,8 +148,7 @@ internal static class JsonForeignAttributes
         return Describe(marks.FindUnsupported() ?? (type.IsEnum ? JsonMarks.Of(type).FindUnsupported() : null), $" on {member.Name}");
     }
 
-    private static string? Describe(string? unsupported, string where) => unsupported is null
-        ? null
+    private static string? Describe(string? unsupported, string where) => unsupported is null ? null
         : $"has Newtonsoft's {unsupported}{where}, which System.Text.Json can't follow. Add a JsonConverter of System.Text.Json there, "
             + "mark a member with [JsonInclude] to write it plainly, or add a serde that uses Newtonsoft.Json.";
 
@@ -163,7 +165,8 @@ internal static class JsonForeignAttributes
             property.IsExtensionData = false;
             return null;
         }
-        if (marks.IsUnchosen && form >= JsonForm.Renamed && !forReading && property.Get is not null) return DescribeUnchosen(property.Name);
+        bool isWritten = !forReading && property.Get is not null;
+        if (isWritten && marks.IsUnchosen && form >= JsonForm.Renamed) return DescribeUnchosen(property.Name);
         if (marks.IsChosen && property.Get is null && member is PropertyInfo { GetMethod.IsPublic: false } hidden)
             property.Get = hidden.GetValue;
         AddCondition(contract, property, member);
@@ -205,8 +208,8 @@ internal static class JsonForeignAttributes
     /// <summary>A null or a zero is still written if a reader would take its absence for another value.</summary>
     private static void OmitDefault(JsonTypeInfo contract, JsonPropertyInfo property, JsonMarks marks)
     {
-        if (!(marks.OmitsNull || marks.OmitsDefault) || marks.IsRequired || marks.HasOwn<DefaultValueAttribute>()) return;
-        if (property.Get is not { } get) return;
+        bool isAlwaysWritten = marks is { OmitsNull: false, OmitsDefault: false } or { IsRequired: true };
+        if (isAlwaysWritten || marks.HasOwn<DefaultValueAttribute>() || property.Get is not { } get) return;
         Type type = property.PropertyType;
         bool isZero = marks.OmitsDefault && type.IsValueType && Nullable.GetUnderlyingType(type) is null;
         object? omitted = isZero ? RuntimeHelpers.GetUninitializedObject(type) : null;
@@ -220,15 +223,13 @@ internal static class JsonForeignAttributes
     /// <summary>A method such as ShouldSerializePassword can guard a secret, as an attribute does.</summary>
     private static void AddCondition(JsonTypeInfo contract, JsonPropertyInfo property, MemberInfo member)
     {
-        if (FindCondition(contract, member) is not { } method) return;
+        if (FindCondition(contract.Type, member) is not { } method) return;
         Func<object, object?, bool>? before = property.ShouldSerialize;
         property.ShouldSerialize = (owner, value) => before?.Invoke(owner, value) != false && method.Invoke(owner, null) is true;
     }
 
-    private static MethodInfo? FindCondition(JsonTypeInfo contract, MemberInfo member) =>
-        contract.Type.GetMethod($"ShouldSerialize{member.Name}", Type.EmptyTypes) is { } method && method.ReturnType == typeof(bool)
-            ? method
-            : null;
+    private static MethodInfo? FindCondition(Type owner, MemberInfo member) =>
+        owner.GetMethod($"ShouldSerialize{member.Name}", Type.EmptyTypes) is { } found && found.ReturnType == typeof(bool) ? found : null;
 
     private static string? AddNonPublic(JsonTypeInfo contract, Func<Type, bool> isKnown)
     {
@@ -239,7 +240,7 @@ internal static class JsonForeignAttributes
             Type? type = (member as PropertyInfo)?.PropertyType ?? (member as FieldInfo)?.FieldType;
             if (type is null || member.Name[0] == '<') continue;
             var marks = JsonMarks.Of(member, contract.Type);
-            if (!marks.IsChosen || marks.IsIgnored || marks.HasOwn<JsonIgnoreAttribute>() || IsShown(contract, member, marks)) continue;
+            if (!marks.IsChosen || marks.IsIgnoredByAnyLibrary || IsShown(contract, member, marks)) continue;
             if (RuntimeFeature.IsDynamicCodeSupported && isKnown(type))
                 contract.Properties.Add(Expose(contract.CreateJsonPropertyInfo(type, GetOwnName(contract, member)), member));
             else
@@ -250,9 +251,12 @@ internal static class JsonForeignAttributes
 
     /// <summary>True if the contract has the member itself, or a public one that is written under the same name.</summary>
     private static bool IsShown(JsonTypeInfo contract, MemberInfo member, JsonMarks marks) => contract.Properties.Any(property =>
-        property is { Get: not null, AttributeProvider: MemberInfo other } && JsonMarks.Of(other, contract.Type) is var ofOther
-        && (other.Name == member.Name
-            || (!ofOther.IsHidden() && GetComparer(contract).Equals(ofOther.Name ?? property.Name, marks.Name ?? member.Name))));
+    {
+        if (property is not { Get: not null, AttributeProvider: MemberInfo other }) return false;
+        var ofOther = JsonMarks.Of(other, contract.Type);
+        bool hasSameName = GetComparer(contract).Equals(ofOther.Name ?? property.Name, marks.Name ?? member.Name);
+        return other.Name == member.Name || (hasSameName && !ofOther.IsHidden());
+    });
 
     private static JsonPropertyInfo Expose(JsonPropertyInfo property, MemberInfo member)
     {

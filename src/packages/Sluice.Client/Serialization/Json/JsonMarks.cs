@@ -33,6 +33,8 @@ internal sealed class JsonMarks
     /// <summary>The member must be neither written nor read. Only System.Text.Json's own [JsonInclude] says otherwise.</summary>
     public bool IsIgnored => (Has("JsonIgnore") || Has("IgnoreDataMember") || Has("NonSerialized")) && !HasOwn<JsonIncludeAttribute>();
 
+    public bool IsIgnoredByAnyLibrary => IsIgnored || HasOwn<JsonIgnoreAttribute>();
+
     /// <summary>The member is data, even if it is not public.</summary>
     public bool IsChosen => Has("JsonProperty") || Has("JsonRequired") || IsDataMember;
 

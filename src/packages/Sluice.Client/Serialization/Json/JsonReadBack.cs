@@ -50,16 +50,22 @@ internal sealed class JsonReadBack
         _triedAtOnce = Array.FindAll(Unset, member => member.IsNamed || written.Length == 1 || HasFieldToItself(member, written));
 
         // The private fields of .NET's own types have rules that a record must not be able to break.
-        bool MayStore(FieldInfo field, JsonPropertyInfo of) => !JsonMarks.IsOfSystem(field.DeclaringType!)
-            && JsonCollections.Fits(of.PropertyType, field.FieldType)
-            && (IsNamedAfter(field, MemberOf(of)) || !(field.IsPublic || _members.Any(other => Owns(other, field, IsCollection(of)))
-                || (FindShown(MemberOf(of)) != field && written.Any(other => FindShown(MemberOf(other)) == field))));
+        bool MayStore(FieldInfo field, JsonPropertyInfo of)
+        {
+            if (JsonMarks.IsOfSystem(field.DeclaringType!) || !JsonCollections.Fits(of.PropertyType, field.FieldType)) return false;
+            if (IsNamedAfter(field, MemberOf(of))) return true;
+            bool isOwned = field.IsPublic || _members.Any(other => IsNamedAfter(field, other) && Owns(other, field, IsCollection(of)));
+            return !isOwned && (FindShown(MemberOf(of)) == field || !written.Any(other => FindShown(MemberOf(other)) == field));
+        }
 
         // A getter that is named after a collection may show only a part of it, and another getter the whole.
-        bool Owns(MemberInfo other, FieldInfo field, bool isCollection) => IsNamedAfter(field, other) && (isCollection
-            ? written.Any(one => MemberOf(one) == other && (!IsPassedOver(one) || JsonMarks.FindBackingField(other) is not null))
-            : other is not PropertyInfo { CanWrite: false } || JsonMarks.FindBackingField(other) is not null
-                || written.Any(one => MemberOf(one) == other && one.PropertyType == field.FieldType));
+        bool Owns(MemberInfo other, FieldInfo field, bool isCollection)
+        {
+            JsonPropertyInfo[] ofOther = Array.FindAll(written, one => MemberOf(one) == other);
+            bool isAutomatic = JsonMarks.FindBackingField(other) is not null, isOnlyGetter = other is PropertyInfo { CanWrite: false };
+            if (isCollection) return ofOther.Any(one => isAutomatic || !IsPassedOver(one));
+            return isAutomatic || !isOnlyGetter || ofOther.Any(one => one.PropertyType == field.FieldType);
+        }
     }
 
     public JsonCreation Creation { get; }
@@ -82,7 +88,7 @@ internal sealed class JsonReadBack
 
     /// <summary>True if native code hides the private parts of a class.</summary>
     public bool IsBlind(Type part) => !_contracts.SeesPrivateParts
-        || (JsonContracts.IsNative && !Array.Exists(_fields, one => !one.IsPublic && one.DeclaringType == part));
+        || (JsonContracts.IsNative && _fields.Where(one => one.DeclaringType == part).All(static one => one.IsPublic));
 
     public bool IsBlind(JsonUnsetMember member) => !member.IsCertain && IsBlind(member.Member.DeclaringType!);
 
@@ -99,17 +105,15 @@ internal sealed class JsonReadBack
     }
 
     /// <summary>Returns a private field with data that no member passes on, although a getter may compute from it.</summary>
-    public FieldInfo? FindHidden() => Array.Find(_fields, field => HoldsData(field) && !field.IsPublic
-        && !IsDeclared(field) && Unset.Any(one => !one.IsCertain && (JsonContracts.IsNative ? !one.IsNamed && field == Unshown
-            : (IsNamedAfter(field, one.Member) || Unnamed.Contains(field)) && FindShown(one.Member) is null))
-        && !_members.Any(member => FindShown(member) == field));
+    public FieldInfo? FindHidden() => _fields.Where(static field => !field.IsPublic && HoldsData(field))
+        .FirstOrDefault(field => !IsAccountedFor(field) && Unset.Any(one => !one.IsCertain && MayComputeFrom(field, one)));
 
     /// <summary>Returns a private field that can change and that no member passes on. State needs it, though no getter may.</summary>
     public FieldInfo? FindUnwritten()
     {
         bool mayBeRestored = _others.Any(other => FindShown(MemberOf(other)) is null && (other.Set is not null || Creation.Takes(other)));
         if (mayBeRestored || JsonMarks.IsOfSystem(_contract.Type) || JsonContracts.IsNative) return null;
-        return Array.Find(Unnamed, field => CanChange(field) && !IsDeclared(field) && !_members.Any(one => FindShown(one) == field));
+        return Array.Find(Unnamed, field => CanChange(field) && !IsAccountedFor(field));
 
         static bool CanChange(FieldInfo field) => !field.IsInitOnly || !(field.FieldType.IsValueType || field.FieldType == typeof(string));
     }
@@ -135,18 +139,25 @@ internal sealed class JsonReadBack
 
     private static bool IsCollection(JsonPropertyInfo property) => JsonCollections.IsCollection(property.PropertyType);
 
-    /// <summary>True if the application has said whether a private field, or the private property that has it, is written.</summary>
-    private static bool IsDeclared(FieldInfo field) => field.DeclaringType!.GetMembers(JsonMarks.Declared).Any(member =>
-        (member == field || JsonMarks.FindBackingField(member) == field) && JsonMarks.Of(member, field.DeclaringType) is var marks
-        && (marks.IsIgnored || marks.IsChosen || marks.HasOwn<JsonIgnoreAttribute>() || marks.HasOwn<JsonIncludeAttribute>()));
-
     private static MemberInfo MemberOf(JsonPropertyInfo property) => (MemberInfo)property.AttributeProvider!;
 
-    /// <summary>In a struct, a field that is mutable and can be null is a cache. Anywhere, an interface is probably a service.</summary>
-    private static bool HoldsData(FieldInfo field) => field.FieldType is var type
-        && (field.IsInitOnly || !field.DeclaringType!.IsValueType || (type.IsValueType && Nullable.GetUnderlyingType(type) is null))
-        && (!type.IsInterface || JsonCollections.IsCollection(type)) && !type.IsSubclassOf(typeof(Delegate))
-        && type.Name is not ("Object" or "Lock" or "Lazy`1" or "UnknownFieldSet");
+    private static bool HoldsData(FieldInfo field)
+    {
+        Type type = field.FieldType;
+        bool canBeNull = !type.IsValueType || Nullable.GetUnderlyingType(type) is not null;
+        bool isCacheOfStruct = canBeNull && field is { IsInitOnly: false, DeclaringType.IsValueType: true };
+        bool isProbablyService = type.IsSubclassOf(typeof(Delegate)) || (type.IsInterface && !JsonCollections.IsCollection(type));
+        return !isCacheOfStruct && !isProbablyService && type.Name is not ("Object" or "Lock" or "Lazy`1" or "UnknownFieldSet");
+    }
+
+    /// <summary>True if a member shows a private field, or the application has said whether the field or its property is written.</summary>
+    private bool IsAccountedFor(FieldInfo field) => _members.Any(member => FindShown(member) == field) || field.DeclaringType!
+        .GetMembers(JsonMarks.Declared).Where(member => member == field || JsonMarks.FindBackingField(member) == field)
+        .Select(member => JsonMarks.Of(member, field.DeclaringType))
+        .Any(static marks => marks.IsIgnoredByAnyLibrary || marks.IsChosen || marks.HasOwn<JsonIncludeAttribute>());
+
+    private bool MayComputeFrom(FieldInfo field, JsonUnsetMember getter) => JsonContracts.IsNative ? !getter.IsNamed && field == Unshown
+        : FindShown(getter.Member) is null && (IsNamedAfter(field, getter.Member) || Unnamed.Contains(field));
 
     private bool CanRead(JsonPropertyInfo of) => of.CustomConverter is not null || JsonCreation.CanRead(of.PropertyType, _contracts, []);
 
@@ -180,18 +191,19 @@ internal sealed class JsonReadBack
         bool isByChoice = member is PropertyInfo { SetMethod.IsPublic: true } or FieldInfo { IsInitOnly: false }
             || member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition == JsonIgnoreCondition.WhenReading;
         bool ignoresReadOnly = member is FieldInfo ? _contract.Options.IgnoreReadOnlyFields : _contract.Options.IgnoreReadOnlyProperties;
-        bool isWritten = !ignoresReadOnly || IsCollection(property) || property.ShouldSerialize is not null
-            || member.IsDefined(typeof(JsonIgnoreAttribute));
-        return property.Set is null && isWritten && !isByChoice && !Creation.Takes(property);
+        bool hasOwnCondition = property.ShouldSerialize is not null || member.IsDefined(typeof(JsonIgnoreAttribute));
+        bool isWritten = !ignoresReadOnly || IsCollection(property) || hasOwnCondition;
+        bool isRead = property.Set is not null || Creation.Takes(property);
+        return isWritten && !isRead && !isByChoice;
     }
 
     private void AddSetter(JsonUnsetMember member, bool isStrict)
     {
         JsonPropertyInfo property = member.Property;
         (JsonTypeInfo? ofValue, bool canRead) = (_contracts.Peek(property.PropertyType), CanRead(property));
-        JsonConverter? converter = property.CustomConverter ?? ofValue?.Converter;
         // The application's converter for a member without a setter may only write.
-        bool isSafe = canRead && property.PropertyType != typeof(object) && (member.Setter is not null || JsonDetour.IsKnown(converter));
+        bool converterReads = member.Setter is not null || JsonDetour.IsKnown(property.CustomConverter ?? ofValue?.Converter);
+        bool isSafe = canRead && converterReads && property.PropertyType != typeof(object);
         bool isPopulated = (property.ObjectCreationHandling ?? _contract.PreferredPropertyObjectCreationHandling
             ?? _contract.Options.PreferredObjectCreationHandling) == JsonObjectCreationHandling.Populate;
         Lazy<JsonTypeInfo> read = new(() => JsonDetour.GetContract(_contract.Options, property.PropertyType, property.CustomConverter));

@@ -38,11 +38,12 @@ internal sealed class JsonShape(JsonTypeInfo contract, JsonContracts? contracts,
     public JsonPropertyInfo[] Needed => field ??= FindNeeded();
 
     /// <summary>True if a whole value that has only unknown members is taken for one of another type.</summary>
-    public bool NeedsAMember => contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } && !TakesAnything
-        && !_hasExtensionData && (UnfitTypes.HasState(contract.Type) || contract.Properties.Any(
-            static one => one is { AttributeProvider: not null } and not { Set: null, AssociatedParameter: null }));
+    public bool NeedsAMember => contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } && !TakesAnything && HasData;
 
-    private bool TakesAnything => contract.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
+    private bool HasData => UnfitTypes.HasState(contract.Type)
+        || contract.Properties.Any(static one => one is { AttributeProvider: not null } and not { Set: null, AssociatedParameter: null });
+
+    private bool TakesAnything => _hasExtensionData || contract.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
 
     private JsonTypeInfo Read => field ??= contracts?.Reading.GetTypeInfo(contract.Type) ?? contract;
 
@@ -87,7 +88,7 @@ internal sealed class JsonShape(JsonTypeInfo contract, JsonContracts? contracts,
     {
         bool omitsZeros = contract.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault;
         if (contracts is null || contract.Type.IsAbstract) return [];
-        if (TakesAnything || omitsZeros) return [];
+        if (contract.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip || omitsZeros) return [];
         object? blank = GetOrNull(() => JsonSerializer.Deserialize("{}"u8, Read)) ?? GetOrNull(() => contract.CreateObject?.Invoke());
         return [.. contract.Properties.Where(member => ReadNames.Contains(member.Name) && !MayBeMissing(member, blank))];
     }
