@@ -61,11 +61,13 @@ internal sealed class StreamJoin<TKey, TLeft, TRight>
         // A late record still gets the partners that are left, but it may have missed others.
         long closedUpTo = _rule.ClosedUpTo(own.IsLeft, Math.Max(streamTime, _unmatched?.LastRound ?? -1));
         bool isClosed = item.Time <= closedUpTo;
-        if (isClosed || item.Time < LiveFrom(own)) own.Late.Drop(item);
+        long windowStart = item.Time - _rule.ReachMs(other.IsLeft);
+        bool mayMissPartners = item.Time < streamTime - _rule.GraceMs && windowStart < LiveFrom(other);
+        if (isClosed || mayMissPartners || item.Time < LiveFrom(own)) own.Late.Drop(item);
         if (item.Time >= streamTime) _unmatched?.Release(own.IsLeft, streamTime);
 
         ReadOnlySpan<byte> key = own.Store.SerializeKey(item.Key.Value);
-        long from = Math.Max(item.Time - _rule.ReachMs(other.IsLeft), LiveFrom(other));
+        long from = Math.Max(windowStart, LiveFrom(other));
         long to = item.Time + _rule.ReachMs(own.IsLeft);
         List<Cell> partners = other.Store.Raw.Read(key, from, to);
         bool hasId = EventHeaders.HasId(item.Headers);
