@@ -77,6 +77,54 @@ public sealed class FutureRecordTests
         Assert.Equal((follows, time * 1000L), (driver.Core.Time.Advance(), driver.Core.Inputs[0].Time.Ms));
     }
 
+    [Theory]
+    [InlineData(false, "a")]
+    [InlineData(true, "")]
+    public async Task The_clock_closes_no_window_that_another_input_with_a_backlog_may_still_fill(bool otherLags, string closed)
+    {
+        TopologyDriver driver = Create(streams => streams.In().Merge(streams.From<string, string>("other"))
+            .GroupByKey().Window(TimeWindows.Tumbling(Ten, None)).Count("counts").WhenClosed().Select((at, _) => at.Key).To("out"));
+        driver.AddWords("in", "a10000 z13000");
+        await driver.RunAsync();
+
+        driver.Now += 10 * Ten;
+        driver.Core.Inputs.Single(input => input.Topic == "other").HasLag = otherLags;
+        await driver.RunAsync();
+
+        Assert.Equal(closed, driver.Text("out"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task Time_follows_the_clock_up_to_the_highest_time_of_the_future_records_and_no_further(int concurrency)
+    {
+        TopologyDriver driver =
+            Create(streams => streams.In().SelectAsync(async word => await Task.FromResult(word)).To("out"), concurrency);
+        driver.AddWords("in", "a9901 z13000 z12000");
+        await driver.RunUntilAsync(() => driver["out"].Count == 3);
+        Assert.Equal(9_901_000, driver.Core.StreamTime.Ms);
+
+        driver.Now += TimeSpan.FromDays(1);
+        driver.Core.Time.Advance();
+
+        Assert.Equal(13_000_000, driver.Core.Inputs[0].Time.Ms);
+    }
+
+    [Theory]
+    [InlineData(13_600_000, 0, false)]
+    [InlineData(13_600_001, 0, true)]
+    [InlineData(13_600_001, 13_600_001, false)]
+    public async Task A_time_in_a_value_may_be_an_hour_ahead_or_as_far_as_the_timestamp(long timeMs, long timestamp, bool fails)
+    {
+        TopologyDriver driver = Create(streams =>
+            streams.From<string, long>("in", time: (long ms) => DateTimeOffset.FromUnixTimeMilliseconds(ms)).To("out"));
+
+        await driver.PipeAsync("in", "a", timeMs, timestamp);
+
+        Assert.Equal(fails, driver.Core.Failure is not null);
+    }
+
     [Fact]
     public async Task A_clock_that_is_slightly_ahead_moves_stream_time_only_to_the_wall_clock()
     {

@@ -83,6 +83,24 @@ public sealed class JoinTests
         Assert.Equal([3, 5, 0, 3, 0], driver.Values<int>("sums"));
     }
 
+    [Theory]
+    [InlineData(true, "a+ b+ cc+cc d+ deleted")]
+    [InlineData(false, "+a +b cc+cc +d deleted")]
+    public async Task A_change_that_reaches_only_one_side_of_a_self_join_gives_one_result_at_its_time(bool isLeft, string results)
+    {
+        var driver = new TopologyDriver(streams =>
+        {
+            KTable<string, string> all = streams.Table<string, string>("in"), longer = all.Where(word => word.Length > 1);
+            (isLeft ? all.OuterJoin(longer) : longer.OuterJoin(all)).Select(pair => $"{pair.Left}+{pair.Right}")
+                .ToStream().Select(text => text ?? "deleted").To("out");
+        });
+
+        foreach ((int time, string? word) in new[] { "a", "b", "cc", "d", null }.Index()) await driver.PipeAsync("in", "key", word, time);
+
+        Assert.Equal(results, driver.Text("out"));
+        Assert.Equal([0, 1, 2, 3, 4], driver["out"].Select(record => record.Time));
+    }
+
     private static TopologyDriver LeftJoin(string? failsFor = null) => new(streams => streams.From<string, string>("left")
         .LeftJoin("join", streams.From<string, string>("right"), within: TimeSpan.FromSeconds(10), TimeSpan.Zero)
         .Select(pair => pair.Left == failsFor ? throw new InvalidOperationException() : $"{pair.Left}+{pair.Right}").To("out"));

@@ -75,8 +75,9 @@ public sealed class LateRecordTests
         await driver.PipeAsync("in", "z", "", time: 50);
 
         var dropped = Assert.Single(driver.Drops);
-        Assert.Null(dropped.Topic);
-        Assert.Equal("1 visit"u8, dropped.Kept!.Value.Value!.Value.Span);
+        Assert.Equal((null, -1, 1, 50), (dropped.Topic, dropped.Offset, dropped.Time, dropped.StreamTime));
+        Assert.Equal((-1, 1), (dropped.Kept!.Value.Offset, dropped.Kept.Value.Timestamp));
+        Assert.Equal("1 visit"u8, dropped.Kept.Value.Value!.Value.Span);
     }
 
     [Fact]

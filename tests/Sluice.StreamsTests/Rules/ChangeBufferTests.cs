@@ -47,7 +47,9 @@ public sealed class ChangeBufferTests
             else if (step == "undo") buffer.UndoRecord();
             else if (step == "clear") buffer.Clear();
             else buffer.Set([(byte)step[0]], step[0] - 'a' + 1, 0, index, Encoding.ASCII.GetBytes(step[1..].Trim('-')), step[^1] == '-');
+            if (step is not ("begin" or "undo" or "clear")) buffer.StreamTime = buffer.MaxTime;
         }
+        Assert.Equal(buffer.MaxTime, buffer.StreamTime); // Stream time goes back together with the changes.
         return (string.Join(' ', buffer.Entries.ToArray().Select(Show).Order(StringComparer.Ordinal)), buffer.MaxTime);
     }
 

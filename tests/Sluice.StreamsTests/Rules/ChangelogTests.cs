@@ -221,6 +221,24 @@ public sealed class ChangelogTests
         Assert.All(values, (value, index) => Assert.True(buffer[index].Value!.Value.Span.SequenceEqual(value)));
     }
 
+    [Theory]
+    [InlineData(new[] { 65_530, 6 }, 2, 65_536)]
+    [InlineData(new[] { 65_530, 7 }, 2, 65_543)]
+    [InlineData(new[] { 65_530, 7, 65_530 }, 3, 196_602)]
+    [InlineData(new[] { 65_530, 7, 65_530 }, 1, 65_536)]
+    [InlineData(new[] { 65_537, 1 }, 2, 65_538)]
+    [InlineData(new[] { 65_537, 1 }, 0, 0)]
+    public void A_buffered_record_begins_a_chunk_if_its_key_and_value_do_not_fit_into_the_last(int[] sizes, int kept, long bytes)
+    {
+        var buffer = new OutputBuffer();
+        foreach (int size in sizes) buffer.Add(new OutputRecord("t", new byte[1], new byte[size - 1], 0, [], WindowBytes: 8));
+
+        buffer.Truncate(kept);
+
+        Assert.Equal(bytes, buffer.Bytes - (40 * kept));
+        Assert.All(sizes[..kept], (size, index) => Assert.Equal((size - 1, 8), (buffer[index].Value?.Length, buffer[index].WindowBytes)));
+    }
+
     private static Task<IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>>> Offsets(IEnumerable<TopicPartition> all, long at) =>
         Stub.List(all.Select(id => new AdminResult<TopicPartition, PartitionOffset>(id, new(at, null, 0))));
 }
