@@ -22,6 +22,7 @@ public sealed class AtLeastOnceTests(Broker broker)
     [InlineData("", "seek close", 1)]
     [InlineData("", "commit close", 2)]
     [InlineData("", "commit-record close", 2)]
+    [InlineData("enable.auto.commit=false", "commit-null", 2)]
     [InlineData("", "cancel close", 2)]
     [InlineData("enable.auto.commit=true", "close", 1)]
     [InlineData("enable.auto.offset.store=true", "close", 2)]
@@ -38,6 +39,7 @@ public sealed class AtLeastOnceTests(Broker broker)
             ["unsubscribe"] = consumer.Unsubscribe,
             ["seek"] = () => consumer.Seek(record.TopicPartitionOffset),
             ["commit"] = () => consumer.Commit(),
+            ["commit-null"] = () => consumer.Commit(offsets: null),
             ["commit-record"] = () => consumer.Commit(record),
             ["cancel"] = () => Assert.Throws<OperationCanceledException>(() => consumer.Consume(new CancellationToken(canceled: true))),
         };
@@ -89,6 +91,26 @@ public sealed class AtLeastOnceTests(Broker broker)
         consumer.Close();
 
         Assert.Equal(1, Assert.Single(await broker.FindCommittedAsync(topic)));
+    }
+
+    [Fact]
+    public async Task A_commit_without_a_record_says_that_it_has_no_offset()
+    {
+        using var consumer = broker.Consumer(await broker.FillAsync()).Build();
+
+        Assert.Equal(ErrorCode.Local_NoOffset, Refusal(() => consumer.Commit()));
+    }
+
+    [Fact]
+    public async Task A_new_group_commits_its_start_without_waiting_for_the_timer()
+    {
+        string topic = await broker.FillAsync("before");
+        using IConsumer<string, string> consumer = WithDefaults(topic, "enable.partition.eof=true auto.commit.interval.ms=86400000");
+        consumer.Assign(new TopicPartition(topic, 0));
+
+        Assert.True(consumer.Consume(Patience).IsPartitionEOF);
+
+        Until(() => consumer.Committed(Patience) is [{ Offset.Value: 1 }]);
     }
 
     [Theory]

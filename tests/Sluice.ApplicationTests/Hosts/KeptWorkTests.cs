@@ -84,6 +84,22 @@ public sealed class KeptWorkTests : QueueHost
         Assert.Equal(next, route?.Next?.Topic ?? route?.DeadLetters);
     }
 
+    [Theory]
+    [InlineData("2ms", 2)]
+    [InlineData("2s", 2000)]
+    [InlineData("2m", 120_000)]
+    [InlineData("2h-3", 7_200_000)]
+    [InlineData("9999999999h", uint.MaxValue)]
+    public void An_earlier_retry_topic_keeps_the_delay_in_its_name_wherever_other_numbers_stand(string delay, long ms)
+    {
+        var options = new ListenerOptions { Topics = { "last-5m" }, GroupId = "g" };
+        string topic = $"last-5m.g.retry.{delay}";
+
+        TopicRoute? route = TopicRoute.FindEarlier(topic, [.. TopicRoute.CreateAll(options)], options);
+
+        Assert.Equal(new TopicRoute(topic, "last-5m", TimeSpan.FromMilliseconds(ms), null, null), route);
+    }
+
     [Fact]
     public async Task Failed_records_expire_only_where_somebody_has_set_a_retention()
     {

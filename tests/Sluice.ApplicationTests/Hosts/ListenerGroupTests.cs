@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Sluice.Hosting;
 using Sluice.Hosting.Listeners;
@@ -73,6 +74,29 @@ public sealed class ListenerGroupTests : QueueHost
         App.MapTopic(topic, static () => { }).WithId("Shipping");
 
         Assert.Equal("SLU5106", Assert.Single((await FailToStartAsync()).Problems).Id);
+    }
+
+    [Theory]
+    [InlineData("^ord.*", "orders", "", "SLU5106")]
+    [InlineData("^ord.*", "^ord.*", "", "SLU5106")]
+    [InlineData("^pay.*", "orders", "", "")]
+    [InlineData("orders", "orders", "First:Enabled=false", "")]
+    [InlineData("orders", "orders", "Second:Enabled=false", "")]
+    [InlineData("orders", "orders", "Second:GroupId=other", "")]
+    [InlineData("orders", "payments", "Second:IsShareGroup=true", "SLU5105")]
+    [InlineData("^(", "orders", "", "SLU5102")]
+    [InlineData("orders", "^(", "", "SLU5102")]
+    public async Task Listeners_can_share_a_group_if_no_record_is_meant_for_both(string first, string second, string setting, string id)
+    {
+        await PrepareAsync();
+        Set("Kafka:Consumer:GroupId=shop");
+        if (setting != "") Set($"Kafka:Listeners:{setting}");
+        App.MapTopic(first, static () => { }).WithId("First");
+        App.MapTopic(second, static () => { }).WithId("Second");
+
+        Exception? failure = Record.Exception(() => App.Services.GetServices<IHostedService>());
+
+        Assert.Equal(id, (failure as ConfigException)?.Problems.Single().Id ?? $"{failure}");
     }
 
     private ListenerBuilder Map(string id) => App.MapTopic("orders", () => Done.Enqueue(id)).WithId(id);

@@ -78,7 +78,7 @@ public sealed class ScheduleWorkflowTests : TestHost
         Assert.Equal([replicas, replicas], topic.Partitions.Select(static partition => partition.Replicas.Count));
         var settings = await Kafka.Admin.DescribeConfigsAsync([ConfigTarget.Topic("shop-later")], Token);
         Assert.Equal(minimum, settings[0].EnsureSuccess()["min.insync.replicas"].Value);
-        Assert.Equal(replicas < 3, Warnings.Any(static line => line.StartsWith("SLU5112", StringComparison.Ordinal)));
+        Assert.Matches(replicas < 3 ? @"^SLU5112 .* shop-later has fewer replicas \(1\) .* shop \(3\)" : "^$", string.Concat(Warnings));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class ScheduleWorkflowTests : TestHost
 
         await App.StartAsync(Token);
 
-        Assert.StartsWith("SLU5111 The schedule topic later has 2 partitions", Assert.Single(Warnings), StringComparison.Ordinal);
+        Assert.Matches("^SLU5111 The schedule topic later has 2 partitions, but its target shop has 4", Assert.Single(Warnings));
     }
 
     [Fact]
@@ -106,6 +106,22 @@ public sealed class ScheduleWorkflowTests : TestHost
         var records = await cluster.Topic("orders").WaitForAsync<string>(3, Limit, Token);
         Assert.Equal([nameof(Expired), null, null], records.Select(static record => record.Headers.GetString("event-type")));
         Assert.Equal(946_684_800_000, DeliveryTime.After(TimeSpan.MinValue).ToUnixTimeMilliseconds(cluster.Time.GetUtcNow()));
+    }
+
+    [Theory]
+    [InlineData("", "* * * * *", "later", "v", "name")]
+    [InlineData("no spaces", "* * * * *", "later", "v", "name")]
+    [InlineData("taken", "* * * * *", "later", "v", "name")]
+    [InlineData("job", null, "later", "v", "cron")]
+    [InlineData("job", "* * * * *", "no spaces", "v", "scheduleTopic")]
+    [InlineData("job", "* * * * *", "later", null, "message")]
+    public void A_recurring_job_with_a_wrong_argument_is_refused_at_once(
+        string name, string? cron, string topic, string? message, string wrong)
+    {
+        ISluiceBuilder sluice = Builder.AddSluice().AddRecurring("taken", "*/5 * * * * *", "later", "v");
+
+        Assert.Equal(wrong, Assert.ThrowsAny<ArgumentException>(() => sluice.AddRecurring(name, cron!, topic, message!)).ParamName);
+        Assert.Throws<ArgumentException>("target", () => sluice.AddScheduleTopic("later", ""));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.Data.SqlClient;
 using Microsoft.SqlServer.TransactSql.ScriptDom;
 using Sluice.Outbox;
@@ -80,6 +81,19 @@ public sealed class SqlServerStatementTests
     public void The_server_is_told_to_keep_no_plan_for_a_list_of_rows() => Assert.All(
         [Sql.DeleteEvents("t", Many), Sql.MarkFailed("t", Many)],
         change => Assert.Equal(2, Find<OptimizerHint>(change).Count(hint => hint.HintKind == OptimizerHintKind.Recompile)));
+
+    [Fact]
+    public void Several_events_lock_their_whole_hashes_here_and_in_PostgreSQL()
+    {
+        using var transaction = new PlayedTransaction(hasSavepoints: false, failing: "");
+        OutboxOptions options = new();
+        StoredEvent[] events = RuleTests.Parse("tb1 ta2");
+
+        Assert.Equal(["116097", "116098"], ValuesOf(Sql.InsertEvents(transaction, options, events).First()));
+        Assert.Contains("{116097,116098}", ValuesOf(new PostgreSqlDialect().InsertEvents(transaction, options, events).First()));
+
+        static IEnumerable<object?> ValuesOf(DbCommand command) => command.Parameters.Cast<DbParameter>().Select(static one => one.Value);
+    }
 
     [Fact]
     public void The_driver_gets_texts_and_bytes_of_any_length()

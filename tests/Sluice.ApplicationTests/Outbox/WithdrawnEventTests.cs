@@ -82,6 +82,18 @@ public sealed class WithdrawnEventTests : IDisposable
         Assert.Equal(["-a1"], _sent);
     }
 
+    [Fact]
+    public async Task The_later_rows_of_several_keys_begin_behind_the_first_of_their_events()
+    {
+        await AddAsync("+a1 -a1 +b1 -c1 -b1");
+        var table = new EventTable(_options);
+        List<StoredEvent> rows = await table.ReadNewAsync(_connection, 9, Token);
+
+        StoredEvent[] later = await table.ReadLaterAsync(_connection, [rows[0], rows[2]], Token).ToArrayAsync(Token);
+
+        Assert.Equal([2, 3, 5], later.Select(static row => row.Sequence).Order());
+    }
+
     public void Dispose()
     {
         _connection.Dispose();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using Sluice.Hosting.Recurring;
 using Xunit;
@@ -100,6 +101,23 @@ public sealed class JobRulesTests
     [InlineData("H * * * *")]
     public void An_expression_that_is_malformed_or_never_matches_is_refused(string cron) =>
         Assert.Equal("cron", Assert.Throws<ArgumentException>(() => new JobSchedule(cron, TimeZoneInfo.Utc, "later")).ParamName);
+
+    [Fact]
+    public async Task A_definition_and_the_records_of_an_occurrence_are_the_same_in_every_release()
+    {
+        JobMessage message = await JobMessage.CreateAsync("job", new RecurringJobTests.MakeReport("v1"), new(), "reports", default);
+        ProducerRecord<byte[], byte[]> run = message.ToOccurrence("later", At("02:00")), end = message.ToCancellation("later", At("02:00"));
+
+        Assert.Equal("e8d0e90e4c9e32c2f643b96979a13f14", message.Define(new JobSchedule("0  2 * * *", TimeZoneInfo.Utc, "later")));
+        Assert.Equal(("job", """{"version":"v1"}"""), (Encoding.UTF8.GetString(run.Key!), Encoding.UTF8.GetString(run.Value!)));
+        Assert.Equal(("job", null), (Encoding.UTF8.GetString(end.Key!), end.Value));
+        Assert.Equal(
+            [$"{At("02:00")}", $"{At("02:00")}", $"{At("02:00")}"],
+            [Find(run, ScheduleHeaders.DeliverAt), Find(run, ScheduleHeaders.Id), Find(end, ScheduleHeaders.Cancel)]);
+        Assert.NotEqual(Find(run, "event-id"), Find(message.ToOccurrence("later", At("03:00")), "event-id"));
+
+        static string Find(ProducerRecord<byte[], byte[]> record, string header) => record.Headers!.GetString(header)!;
+    }
 
     [Fact]
     public void A_mark_keeps_its_stored_format()
