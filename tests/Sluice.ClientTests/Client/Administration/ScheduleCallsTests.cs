@@ -1,3 +1,4 @@
+using System.Text;
 using Sluice.Administration;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
@@ -63,8 +64,12 @@ public sealed class ScheduleCallsTests
         });
     }
 
-    [Fact]
-    public Task A_search_goes_through_the_pages_of_a_leader_that_ignores_it()
+    [Theory]
+    [InlineData(100, "2 7", false, 0)]
+    [InlineData(2, "2 7", false, 0)]
+    [InlineData(1, "2", true, 0)]
+    [InlineData(0, "", true, 3)]
+    public Task A_search_goes_through_the_pages_of_a_leader_that_ignores_it(int limit, string offsets, bool hasMore, int pagesLeft)
     {
         Queue<string> pages = new(["ab", "ab", "bb", "ba"]);
         var brokers = new ScriptedBrokers((_, key) => key switch
@@ -75,10 +80,10 @@ public sealed class ScheduleCallsTests
         });
         return ScriptedAdmin.RunAsync(brokers, async admin =>
         {
-            ScheduledRecords listing = await admin.ListScheduledAsync("later", new ScheduledFilter { Key = "a"u8.ToArray() });
+            ScheduledRecords listing = await admin.ListScheduledAsync("later", new() { Key = "a"u8.ToArray(), Limit = limit });
 
-            Assert.Equal([2, 7], listing.Records.Select(static record => record.Offset));
-            Assert.False(listing.HasMore);
+            Assert.Equal(offsets, string.Join(' ', listing.Records.Select(static record => record.Offset)));
+            Assert.Equal((hasMore, pagesLeft), (listing.HasMore, pages.Count));
         });
 
         DescribeProducersResponseScheduled NextPage()
@@ -89,6 +94,45 @@ public sealed class ScheduleCallsTests
                 page.Records.Add(new() { Offset = first + index, DueMs = DueMs, Key = [(byte)key] });
             return page;
         }
+    }
+
+    [Theory]
+    [InlineData("", null, false, "", "a1 a2! b1 -2")]
+    [InlineData("a", "1", false, "lookup a 1", "a1")]
+    [InlineData("a", null, false, "search a  False", "a1 a2!")]
+    [InlineData("", "2", false, "search  2 False", "a2! -2")]
+    [InlineData("ab", "1", false, "search ab 1 False", "a1 b1")]
+    [InlineData("", null, true, "search   True", "a2!")]
+    public void A_leader_is_asked_for_what_the_client_would_filter(string keys, string? id, bool onlyHeld, string query, string found)
+    {
+        byte[][] bytes = [.. keys.Select(static key => new[] { (byte)key })];
+        var filter = new ScheduledFilter { Key = bytes.FirstOrDefault(), OtherKeys = [.. bytes.Skip(1)], Id = id, OnlyHeld = onlyHeld };
+
+        DescribeProducersRequestScheduled asked = new ScheduledPage(filter).Query;
+
+        string search = asked.Search is { } one && filter.IsSearch
+            ? $"search {Show([.. one.Keys.SelectMany(static key => key.Bytes)])} {Show(one.Id)} {one.OnlyHeld}"
+            : "";
+        Assert.Equal(query, asked.Key is null ? search : $"lookup {Show(asked.Key)} {Show(asked.Id)}{search}");
+        Assert.Equal(found, string.Join(' ', "a1 a2! b1 -2".Split(' ').Where(word => filter.Matches(new(0, 0, null)
+        {
+            Key = word[0] == '-' ? null : [(byte)word[0]], Id = word[1..2], Problem = word.Length > 2 ? "held" : null,
+        }))));
+
+        static string Show(byte[]? text) => Encoding.UTF8.GetString(text ?? []);
+    }
+
+    [Theory]
+    [InlineData(true, false, true, false)]
+    [InlineData(true, true, true, true)]
+    [InlineData(false, false, false, true)]
+    public void A_page_is_searched_if_all_leaders_have_searched_and_may_have_encoded_keys_otherwise(
+        bool hasSearched, bool hasEncodedKeys, bool isSearched, bool mayHaveEncodedKeys)
+    {
+        ScheduledRecords page = new ScheduledPage(new()).Merge(
+            "orders", [(0, new() { IsSearched = true }), (1, new() { IsSearched = hasSearched, HasEncodedKeys = hasEncodedKeys })]);
+
+        Assert.Equal((isSearched, mayHaveEncodedKeys, false), (page.IsSearched, page.HasEncodedKeys, page.HasMore));
     }
 
     [Theory]

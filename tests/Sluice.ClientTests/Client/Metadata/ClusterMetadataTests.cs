@@ -121,6 +121,37 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
             await _metadata.FindTopicAsync("t", TimeSpan.Zero, _ => mayBeOld, CancellationToken.None);
     }
 
+    [Theory]
+    [InlineData("a b", "", "a b")]
+    [InlineData("", "a b", "")]
+    [InlineData("a", "b", "a")]
+    [InlineData("a", "a b", "a")]
+    public async Task A_broker_may_create_only_the_topics_for_which_a_writer_has_asked(string written, string read, string creatable)
+    {
+        const short Unknown = (short)ErrorCode.UnknownTopicOrPartition;
+        _broker.On<MetadataRequest>(ApiKey.Metadata, static request => new MetadataResponse
+        {
+            Brokers = [new() { NodeId = 1, Host = "broker", Port = 1 }],
+            Topics = [.. request.Topics!.Select(static one => new MetadataResponseTopic { Name = one.Name, ErrorCode = Unknown })],
+        });
+
+        _metadata.LookUpInBackground(read.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        await _metadata.RefreshAsync(written.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        Assert.Equal(creatable, ListCreatable());
+
+        _broker.Requests.Clear();
+        await _metadata.RefreshAsync(["a"], createsTopics: false);
+        Assert.Equal("", ListCreatable());
+
+        string ListCreatable() => string.Join(
+            ' ',
+            from request in _broker.Requests.OfType<MetadataRequest>()
+            where request.AllowAutoTopicCreation
+            from topic in request.Topics!
+            orderby topic.Name
+            select topic.Name);
+    }
+
     private static MetadataResponse Describe(ErrorCode error) => new()
     {
         Brokers = [new MetadataResponseBroker { NodeId = 1, Host = "broker", Port = 1 }],

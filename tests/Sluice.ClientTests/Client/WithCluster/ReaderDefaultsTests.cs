@@ -20,7 +20,7 @@ public sealed class ReaderDefaultsTests : ClusterTest
 
     [Theory]
     [InlineData(null, null, false, 1, 3, 2)] // overtaken
-    [InlineData("g", null, true, 1, 3, 2)]
+    [InlineData("g", null, true, 2, 3, 1)]
     [InlineData("g", AutoOffsetReset.Latest, false, 1, 5, 4)]
     [InlineData(null, null, false, 9, 5, 0)] // beyond the end
     [InlineData("g", null, false, 9, 3, 0)]
@@ -34,15 +34,18 @@ public sealed class ReaderDefaultsTests : ClusterTest
         await Kafka.Admin.DeleteRecordsAsync([new TopicPartitionOffset(Topic, 0, 3)], Token);
         using var log = new ErrorLog();
         await using KafkaClient kafka = CreateClient(log);
+        ConcurrentQueue<(TopicPartitionOffset, long)> told = [];
         await using var consumer = kafka.CreateConsumer<string, string>(
-            new() { GroupId = group, AutoOffsetReset = reset }, new() { From = startsAtEnd ? StartFrom.End : StartFrom.Committed });
+            new() { GroupId = group, AutoOffsetReset = reset },
+            new() { From = startsAtEnd ? StartFrom.End : StartFrom.Committed, OnMissed = (first, count) => told.Enqueue((first, count)) });
 
         consumer.Assign(new TopicPartitionOffset(Topic, 0, position < 0 ? Offset.Stored : new Offset(position)));
         while (consumer.GetProgress(Partition)!.Value.End == Offset.Unset) await Task.Delay(1, Token);
 
         Assert.Equal((expected, missed), (consumer.GetPosition(Partition).Value, kafka.Status.MissedOffsets));
-        Assert.Equal(missed > 0 ? 1 : 0, log.Lines.Count);
-        Assert.All(log.Lines, line => Assert.Contains($"the offsets 1 to {missed},", line, StringComparison.Ordinal));
+        Assert.Equal(missed > 0 ? [(new TopicPartitionOffset(Topic, 0, position), missed)] : [], told);
+        Assert.Equal(told.Count, log.Lines.Count);
+        Assert.All(log.Lines, line => Assert.Contains($"offsets {position} to {position + missed - 1},", line, StringComparison.Ordinal));
     }
 
     [Fact]
