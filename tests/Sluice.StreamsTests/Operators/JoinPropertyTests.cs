@@ -28,8 +28,10 @@ public sealed class JoinPropertyTests
             Sent[] sent = await PlayAsync(driver, new Random(seed), maxDelayMs: isPunctual ? graceMs : 8);
 
             string[] late = [.. driver.Drops.Select(drop => Encoding.UTF8.GetString(drop.Kept!.Value.Value!.Value.Span))];
-            var pairs = (from left in sent where left.IsLeft
-                         from right in sent where !right.IsLeft && right.Key == left.Key
+            var pairs = (from left in sent
+                         where left.IsLeft
+                         from right in sent
+                         where !right.IsLeft && right.Key == left.Key
                          where right.Time >= left.Time - beforeMs && right.Time <= left.Time + afterMs
                          select new[] { left, right }).ToList();
             string[] paired = [.. driver.Values<string>("out").Where(result => result![0] != '+' && result[^1] != '+')!];
