@@ -39,6 +39,17 @@ public sealed class CloudUploadTests : IDisposable
         Assert.Equal(ThreeParts, Assert.Single(_bucket.Objects).Value);
     }
 
+    [Theory, InlineData(StoreKind.S3), InlineData(StoreKind.Azure)]
+    internal void A_creation_that_is_refused_fails_with_its_status_and_is_not_taken_for_a_lost_race(StoreKind kind)
+    {
+        using CloudStore store = Open(_bucket.AddressOf(kind));
+        _bucket.IsRefused = static _ => true;
+
+        var failure = Assert.Throws<IOException>(() => store.TryCreate("a", new MemoryStream([1])));
+
+        Assert.Equal((403, 0), (CloudFaults.FindStatus(failure), CloudFaults.FindStatus(new IOException())));
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public void A_server_that_ignores_the_condition_is_noticed(bool ignores)
     {

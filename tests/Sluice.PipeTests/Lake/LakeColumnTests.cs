@@ -235,8 +235,6 @@ public sealed class LakeColumnTests : IDisposable
         Assert.True(bounds.Max is null || Encoding.UTF8.GetBytes(bounds.Max).AsSpan().SequenceCompareTo(text) > 0);
     }
 
-    private static LocalSchema Avro(string fields) => Schema("a.avsc#bare", $"{{'type':'record','name':'R','fields':[{fields}]}}");
-
     private async Task StoreAsync(LocalSchema? schema, params object?[] values)
     {
         await using ISink sink = await _lake.OpenAsync();

@@ -55,6 +55,21 @@ public sealed class LakeCommandTests : IDisposable
         await RunningPipe.ExpectAsync(cluster, [.. Pipe, "--until-caught-up"], 1, "created again", "a new name or a new --url");
     }
 
+    [Fact]
+    public async Task An_export_filters_Protobuf_as_it_is_shown_and_stores_its_zeros_under_the_declared_names()
+    {
+        await using TestCluster cluster = await StartAsync();
+        string[] schema = ["--value-schema-file", $"{_lake.Folder}.proto"];
+        await File.WriteAllLinesAsync(
+            schema[1], ["syntax = 'proto3'; message M { int32 item_count = 1; bool is_gift = 2; }"], TestContext.Current.CancellationToken);
+        await SendAsync(cluster, "\u0008\u0005");
+        await SendAsync(cluster, "\u0010\u0001");
+
+        await RunningPipe.ExpectAsync(cluster, ["topic", "export", "in", $"{_lake.Folder}.parquet", "--where", "isGift", .. schema], 0);
+
+        Assert.Equal(["0|True|null"], await LakeRig.ReadFileAsync($"{_lake.Folder}.parquet", "item_count", "is_gift", "_raw"));
+    }
+
     private static Task<TestCluster> StartAsync() =>
         TestCluster.StartAsync(static options => options.Topic("in", 1).LeapOverIdleTime = false);
 

@@ -90,6 +90,7 @@ public sealed class LakeCommitTests : IDisposable
 
         Assert.Contains("ignores If-None-Match", failure.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(_lake.Folder));
+        Assert.True(_lake.IsStoreClosed);
     }
 
     [Fact]
@@ -99,6 +100,20 @@ public sealed class LakeCommitTests : IDisposable
 
         Assert.Empty(await dry.ReadPositionsAsync(CancellationToken.None));
         Assert.False(Directory.Exists(_lake.Folder));
+        Assert.StartsWith("Would create the table file:", _lake.Messages.Single(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_dry_run_reads_the_positions_of_a_table_and_writes_nothing()
+    {
+        await using ISink sink = await _lake.OpenAsync();
+        await AppendAsync(sink, 0, 1);
+        _lake.OnCreate = static (key, _) => throw new IOException($"A dry run has written {key}.");
+
+        await using ISink dry = await _lake.OpenAsync(isDryRun: true);
+
+        Assert.Equal(1, (await dry.ReadPositionsAsync(CancellationToken.None))[0].Offset);
+        Assert.Empty(_lake.Messages);
     }
 
     [Theory]
@@ -165,6 +180,7 @@ public sealed class LakeCommitTests : IDisposable
     [InlineData("metaData", "delta.appendOnly", "delta.setTransactionRetentionDuration", "txn actions expire")]
     [InlineData("metaData", "'partitionColumns':[]", "'partitionColumns':['value']", "partition columns")]
     [InlineData("metaData", ":true,", ":false,", "NOT NULL")]
+    [InlineData("metaData", "long", "date", "\"_offset\" has the type date")]
     [InlineData("metaData", "'id':", "'id'", "is damaged after version 0")]
     public async Task The_pipe_stops_at_a_table_that_it_must_not_write(string kind, string before, string after, string reason)
     {
@@ -189,28 +205,112 @@ public sealed class LakeCommitTests : IDisposable
         await Assert.ThrowsAsync<CommandFailedException>(() => _lake.OpenAsync());
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact]
     public async Task A_batch_is_full_when_its_row_groups_have_the_size_of_a_file()
     {
-        await using ISink sink = await _lake.OpenAsync(fileBytes: 1000);
-        byte[] value = [.. Enumerable.Repeat((byte)'a', 1 << 20)];
+        await using ISink sink = await _lake.OpenAsync(fileBytes: 100);
+        byte[] value = new byte[4 << 20];
+        Array.Fill(value, (byte)'a');
         int count = 0;
-        while (!sink.IsFull && count < 100) Add(sink, count++, value);
+        while (!sink.IsFull && count < 10) Add(sink, count++, value);
         Add(sink, count++, "last");
         await CommitAsync(sink, null, count);
 
-        Assert.InRange(count, 3, 40);
-        Assert.Equal(Enumerable.Range(0, count).Select(static offset => $"{offset}"), await _lake.ReadAsync("_offset"));
+        Assert.Equal(["0", "1", "2"], await _lake.ReadAsync("_offset"));
+        Assert.False(sink.IsFull);
     }
 
-    /// <summary>Commits each offset by itself.</summary>
-    private static async Task AppendAsync(ISink sink, long from, long to)
+    [Theory, InlineData(128 << 20, 17), InlineData(100, 2)]
+    public async Task A_batch_is_full_when_new_columns_have_ended_16_files_or_large_ones(long fileBytes, int records)
     {
-        for (long offset = from; offset < to; offset++)
+        await using ISink sink = await _lake.OpenAsync(fileBytes: fileBytes);
+        int count = 0;
+
+        for (; !sink.IsFull && count < 20; count++) Add(sink, count, new byte[1], Avro($"{{'name':'n{count}','type':'int'}}"));
+
+        Assert.Equal(records, count);
+    }
+
+    [Fact]
+    public async Task A_discarded_batch_is_not_stored_and_a_value_that_cannot_be_decoded_is_a_warning()
+    {
+        await using ISink sink = await _lake.OpenAsync();
+        Add(sink, 0, "dropped");
+        sink.Discard();
+        await AppendAsync(sink, 0, 1);
+        Assert.Empty(_lake.Warnings);
+
+        Add(sink, 1, new byte[] { 0xFF });
+        await CommitAsync(sink, 1, 2);
+
+        Assert.Equal(["v0|null", "null|It names no schema, and is no UTF-8 text."], await _lake.ReadAsync("value", "_error"));
+        Assert.Equal(["Some values can't be decoded. Their rows have the columns _raw and _error."], _lake.Warnings);
+        Assert.False(sink.MayRefuseCommit);
+    }
+
+    [Fact]
+    public async Task A_refusal_does_not_count_if_the_columns_have_changed_meanwhile()
+    {
+        await using ISink sink = await _lake.OpenAsync();
+        await using ISink other = await _lake.OpenAsync();
+        Add(sink, 0, "v");
+        await sink.ConfirmRefusalAsync(CancellationToken.None);
+
+        await AppendAsync(other, 0, 1);
+        await sink.ReadPositionsAsync(CancellationToken.None);
+
+        await Assert.ThrowsAsync<StaleBatchException>(() => sink.ConfirmRefusalAsync(CancellationToken.None));
+        await AppendAsync(other, 1, 2);
+        sink.Discard();
+        await sink.ConfirmRefusalAsync(CancellationToken.None);
+        Add(other, 2, "{'n':1}", Avro("{'name':'n','type':'int'}"));
+        await CommitAsync(other, 2, 3);
+        await Assert.ThrowsAsync<StaleBatchException>(() => sink.ConfirmRefusalAsync(CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task A_stop_ends_a_call_of_the_store_and_is_no_outage()
+    {
+        await using ISink sink = await _lake.OpenAsync();
+        using var stop = new CancellationTokenSource();
+        _lake.OnCreate = (_, create) =>
         {
-            Add(sink, offset, $"v{offset}");
-            await CommitAsync(sink, offset == 0 ? null : offset, offset + 1);
-        }
+            stop.Cancel();
+            return create();
+        };
+
+        await Assert.ThrowsAsync<OperationCanceledException>(
+            () => sink.CommitAsync([new PositionMove(0, null, new SinkPosition(1, default, -1))], stop.Token));
+    }
+
+    [Fact]
+    public async Task After_an_outage_a_missing_folder_is_not_created()
+    {
+        await Assert.ThrowsAsync<IOException>(() => _lake.OpenAsync(isRetry: true));
+
+        Assert.False(Directory.Exists(_lake.Folder));
+    }
+
+    [Fact]
+    public async Task Columns_of_other_engines_stay_in_the_schema_and_out_of_the_files()
+    {
+        await using ISink sink = await _lake.OpenAsync();
+        await AppendAsync(sink, 0, 1);
+        JsonNode metadata = _lake.Find("metaData")[0].DeepClone();
+        const string Theirs = "{'name':'a','type':'short'},{'name':'b','type':{'type':'map','keyType':'byte','valueType':'long'}},"
+            + "{'name':'c','type':{'type':'struct','fields':[{'name':'x','type':'byte'}]}},";
+        metadata["schemaString"] = ((string)metadata["schemaString"]!)
+            .Replace(Json("{'name':'value','type':'string'"), Json(Theirs + "{'name':'value','type':'string'"), StringComparison.Ordinal);
+        _lake.WriteCommit(1, new JsonObject { ["metaData"] = metadata }.ToJsonString());
+        await sink.ReadPositionsAsync(CancellationToken.None);
+
+        Add(sink, 1, "{'n':1}", Avro("{'name':'n','type':'int'}"));
+        Add(sink, 2, "plain");
+        await CommitAsync(sink, 1, 3);
+
+        Assert.Equal("a:short b:<byte,long> c:(x:byte) value:string n:integer", _lake.DescribeColumns());
+        Assert.Equal(["v0|null", "null|1", "plain|null"], await _lake.ReadAsync("value", "n"));
+        Assert.Equal((string?)metadata["id"], (string?)_lake.Find("metaData")[^1]["id"]);
     }
 
     private static async Task<string[]> ReadPathsAsync(string checkpoint, string kind) =>

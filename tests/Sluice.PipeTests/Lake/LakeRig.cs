@@ -26,8 +26,15 @@ internal sealed class LakeRig : IDisposable, IReporter
 
     public List<string> Warnings { get; } = [];
 
+    public List<string> Messages { get; } = [];
+
+    /// <summary>The keys that the sinks have read, and the folders that they have listed.</summary>
+    public List<string> Reads { get; } = [];
+
     /// <summary>Stands between the sinks and the folder. It gets the key, and the write that it may carry out.</summary>
     public Func<string, Func<bool>, bool> OnCreate { get; set; } = static (_, create) => create();
+
+    public bool IsStoreClosed { get; private set; }
 
     public string[] DataFiles => Directory.GetFiles(Folder, "*.parquet");
 
@@ -40,8 +47,13 @@ internal sealed class LakeRig : IDisposable, IReporter
 
     public static string Json(string text) => text.Replace('\'', '"');
 
-    /// <summary>Adds a record. A value with a schema is encoded first, unless it is given as bytes or the schema is JSON Schema.</summary>
-    public static Refusal? Add(ISink sink, long offset, object? value, LocalSchema? schema = null)
+    public static LocalSchema Avro(string fields) => Schema("a.avsc#bare", $"{{'type':'record','name':'R','fields':[{fields}]}}");
+
+    public static Refusal? Add(ISink sink, long offset, object? value, LocalSchema? schema = null) =>
+        sink.Add(Decode(offset, value, schema));
+
+    /// <summary>A value with a schema is encoded first, unless it is given as bytes or the schema is JSON Schema.</summary>
+    public static DecodedRecord Decode(long offset, object? value, LocalSchema? schema)
     {
         byte[] bytes = value as byte[] ?? Encoding.UTF8.GetBytes(Json(value as string ?? ""));
         if (value is string && schema is { Parsed.Language: not SchemaLanguage.Json })
@@ -53,10 +65,10 @@ internal sealed class LakeRig : IDisposable, IReporter
         FieldFormat values = schema is null ? FieldFormat.Auto : FieldFormat.Of(schema);
         var decoder = new RecordDecoder(
             "in", default, static () => throw new InvalidOperationException(), FieldFormat.Stored, values, JsonView.Whole);
-        return sink.Add(decoder.Decode(new StoredRecord
+        return decoder.Decode(new StoredRecord
         {
             Topic = "in", Offset = offset, KeyIsNull = true, Value = bytes, ValueIsNull = value is null, Headers = new(new Headers()),
-        }));
+        });
     }
 
     public static Task CommitAsync(ISink sink, long? from, long to) =>
@@ -70,12 +82,37 @@ internal sealed class LakeRig : IDisposable, IReporter
         return [.. read.Data.Select(row => string.Join('|', columns.Select(name => Show(row.GetValueOrDefault(name)))))];
     }
 
-    public Task<ISink> OpenAsync(bool isDryRun = false, long fileBytes = 128 << 20)
+    /// <summary>Commits each offset by itself.</summary>
+    public static async Task AppendAsync(ISink sink, long from, long to)
+    {
+        for (long offset = from; offset < to; offset++)
+        {
+            Add(sink, offset, $"v{offset}");
+            await CommitAsync(sink, offset == 0 ? null : offset, offset + 1);
+        }
+    }
+
+    /// <summary>Returns the columns of the values in a table's schema, such as <c>id:long tags:[string]</c>.</summary>
+    public static string DescribeColumns(string schema)
+    {
+        string all = Describe(JsonNode.Parse(schema, documentOptions: new JsonDocumentOptions { MaxDepth = 256 })!);
+        return all[1..all.IndexOf("_partition:", StringComparison.Ordinal)].TrimEnd();
+
+        static string Describe(JsonNode type) => type is JsonValue ? type.ToString() : (string?)type["type"] switch
+        {
+            "struct" => $"({string.Join(' ', type["fields"]!.AsArray().Select(static one => $"{one!["name"]}:{Describe(one["type"]!)}"))})",
+            "array" => $"[{Describe(type["elementType"]!)}]",
+            _ => $"<{Describe(type["keyType"]!)},{Describe(type["valueType"]!)}>",
+        };
+    }
+
+    public Task<ISink> OpenAsync(bool isDryRun = false, long fileBytes = 128 << 20, bool isRetry = false)
     {
         var pipe = new PipeContext("p", new PipeReport(this), TimeProvider.System, default)
         {
             IsDryRun = isDryRun, EndsWhenCaughtUp = false,
         };
+        if (isRetry) pipe.Report.OnRetry("The folder is away.");
         var target = new LakeTarget(new StoreAddress(StoreKind.Folder, Folder), () => new Store(this), TimeSpan.Zero);
         return LakeSink.OpenAsync(pipe, target with { FileBytes = fileBytes }, "in");
     }
@@ -95,25 +132,11 @@ internal sealed class LakeRig : IDisposable, IReporter
 
     public JsonNode[] Find(string kind) => [.. Actions.Select(action => action[kind]).OfType<JsonNode>()];
 
-    /// <summary>Returns the newest columns of the values, such as <c>id:long tags:[string]</c>.</summary>
-    public string DescribeColumns()
-    {
-        string all = Describe(JsonNode.Parse((string)Find("metaData")[^1]["schemaString"]!)!);
-        return all[1..all.IndexOf("_partition:", StringComparison.Ordinal)].TrimEnd();
-
-        static string Describe(JsonNode type) => type is JsonValue ? type.ToString() : (string?)type["type"] switch
-        {
-            "struct" => $"({string.Join(' ', type["fields"]!.AsArray().Select(static one => $"{one!["name"]}:{Describe(one["type"]!)}"))})",
-            "array" => $"[{Describe(type["elementType"]!)}]",
-            _ => $"<{Describe(type["keyType"]!)},{Describe(type["valueType"]!)}>",
-        };
-    }
+    public string DescribeColumns() => DescribeColumns((string)Find("metaData")[^1]["schemaString"]!);
 
     public void Dispose() => _directory.Dispose();
 
-    void IReporter.Say(string text)
-    {
-    }
+    void IReporter.Say(string text) => Messages.Add(text);
 
     void IReporter.Warn(string text) => Warnings.Add(text);
 
@@ -147,12 +170,24 @@ internal sealed class LakeRig : IDisposable, IReporter
 
         public void Write(string key, Stream content) => _folder.Write(key, content);
 
-        public int Read(string key, long position, Span<byte> buffer) => _folder.Read(key, position, buffer);
+        public int Read(string key, long position, Span<byte> buffer)
+        {
+            if (position == 0) rig.Reads.Add(key);
+            return _folder.Read(key, position, buffer);
+        }
 
-        public IReadOnlyList<RemoteEntry> List(string folder) => _folder.List(folder);
+        public IReadOnlyList<RemoteEntry> List(string folder)
+        {
+            rig.Reads.Add(folder);
+            return _folder.List(folder);
+        }
 
         public void Delete(string key) => _folder.Delete(key);
 
-        public void Dispose() => _folder.Dispose();
+        public void Dispose()
+        {
+            _folder.Dispose();
+            rig.IsStoreClosed = true;
+        }
     }
 }

@@ -1,3 +1,6 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
@@ -65,6 +68,8 @@ public sealed class ProtobufValueTests
     [InlineData("int32 a = 1;", "08010800", "{}")]
     [InlineData("repeated int32 a = 1;", "08000A0202030A000804", "{'a':[0,2,3,4]}")]
     [InlineData("oneof o { int32 a = 1; int32 b = 2; }", "10010800", "{'a':0}")]
+    [InlineData("oneof o { A a = 1; int32 b = 2; } int32 c = 3;", "0A021801180510010A0210020A00", "{'a':{'b':2},'c':5}")]
+    [InlineData("repeated int32 a = 1; repeated int32 b = 2;", "10010802100308041005", "{'a':[2,4],'b':[1,3,5]}")]
     [InlineData("A a = 1; int32 b = 2; int32 c = 3;", "0A0218010A021002", "{'a':{'b':2,'c':1}}")]
     [InlineData("map<string, int32> a = 1;", "0A0210010A00", "{'a':{'':0}}")]
     public void Fields_that_come_twice_are_merged(string fields, string hex, string json) =>
@@ -143,6 +148,22 @@ public sealed class ProtobufValueTests
         Assert.Equal(json, schema.ToJson(deepest));
         Assert.Throws<SchemaException>(() => schema.FromJson($"{{\"a\":{json}}}"));
         Assert.Throws<SchemaException>(() => schema.ToJson(new BytesValue { Value = ByteString.CopyFrom(deepest) }.ToByteArray()));
+    }
+
+    [Theory]
+    [InlineData(JsonView.Shown, "{'nB':1,'o':0}")]
+    [InlineData(JsonView.WithDefaults, "{'nA':0,'nB':1,'o':0,'list':[],'s':''}")]
+    [InlineData(JsonView.WithDeclaredNames, "{'n_a':0,'n_b':1,'o':0,'list':[],'s':''}")]
+    [InlineData(JsonView.Whole, "{'n_a':0,'n_b':1,'o':0,'list':[],'s':''}")]
+    internal void A_view_can_spell_out_the_defaults_and_keep_the_declared_names(JsonView view, string json)
+    {
+        ParsedSchema schema =
+            With("string s = 6; int32 n_a = 1; int32 n_b = 2; optional int32 o = 3; A unset = 4; repeated int32 list = 5;");
+        var text = new ArrayBufferWriter<byte>();
+
+        using (var writer = new Utf8JsonWriter(text)) schema.DecodeView(Convert.FromHexString("10011800"), [], writer, view);
+
+        Assert.Equal(Sample.Quoted(json), Encoding.UTF8.GetString(text.WrittenSpan));
     }
 
     [Fact]

@@ -49,7 +49,6 @@ internal sealed class GroupColumn(Place place, Column[] children) : Column(place
 
     public override JsonNode? Summarize(Func<LeafColumn, JsonNode?> statistic)
     {
-        if (Type.Kind != LakeKind.Struct) return null;
         var found = new JsonObject(children
             .Select(child => KeyValuePair.Create(child.Name, child.Summarize(statistic))).Where(static one => one.Value is not null));
         return found.Count > 0 ? found : null;

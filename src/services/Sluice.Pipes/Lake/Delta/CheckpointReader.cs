@@ -17,7 +17,6 @@ internal static class CheckpointReader
         {
             using FileStream file = ScratchFile.Create();
             log.Download(name, file);
-            file.Position = 0;
             ParquetReader reader = Guard(name, () => ParquetReader.CreateAsync(file).GetAwaiter().GetResult());
             Field[] columns = [.. Guard(name, () => reader.Schema).Fields.Where(column => kinds.Contains(column.Name))];
             foreach (ParquetRowGroupReader group in reader.RowGroups)
