@@ -102,43 +102,17 @@ public sealed class MarkTests
         Assert.InRange(_marks.Write(0).Length, 0, 4096);
     }
 
-    [Theory]
-    [InlineData(0, false, null)]
-    [InlineData(0, true, 0L)]
-    [InlineData(7, true, 7L)]
-    public void A_topic_that_is_no_longer_fed_has_a_gap_once_records_pass(long end, bool doRecordsPass, long? gap)
-    {
-        _marks.Set("m", 1);
-        _marks.SetFed("changelog", end);
-        string metadata = _marks.Write(0);
-
-        for (int version = 0; version < 2; version++)
-        {
-            var without = new TaskMarks();
-            without.Read(metadata);
-            if (doRecordsPass) without.OnRecordsPassed();
-            metadata = without.Write(0);
-            Assert.Equal((gap, null), (TaskMarks.FindGap(metadata, "changelog"), TaskMarks.FindGap(metadata, "m")));
-        }
-
-        _marks.Read(metadata);
-        _marks.SetFed("changelog", 9);
-        _marks.OnRecordsPassed();
-        Assert.Equal(9, TaskMarks.Find(_marks.Write(0), "changelog"));
-    }
-
     [Fact]
-    public void Topics_of_earlier_versions_take_only_the_room_that_is_left()
+    public void The_marks_of_fed_topics_take_only_the_room_that_is_left()
     {
-        var earlier = new TaskMarks();
-        for (int i = 0; i < 250; i++) earlier.SetFed($"old-{i}", i);
-        _marks.Read(earlier.Write(0));
-        for (int i = 0; i < 10; i++) _marks.SetFed($"new-{i}", i);
+        _marks.Set("m", 9);
+        _marks.Fed = [.. Enumerable.Range(1, 300).Select(id => (id, 1L))];
 
         string metadata = _marks.Write(0);
 
         Assert.InRange(metadata.Length, 4096 - 16, 4096);
-        Assert.Equal(9, TaskMarks.Find(metadata, "new-9"));
+        Assert.Equal(9, TaskMarks.Find(metadata, "m"));
+        Assert.Equal(Enumerable.Range(1, 251), TaskMarks.ReadFed(metadata).Keys.Order());
     }
 
     private static string Commit(long value, int number = 1)

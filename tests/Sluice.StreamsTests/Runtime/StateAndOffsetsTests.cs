@@ -190,6 +190,47 @@ public sealed class StateAndOffsetsTests : ShopFixture
         Assert.Equal(expected, await ReadOutputAsync<long>());
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task One_deploy_accepts_a_gap_even_if_no_record_arrives_meanwhile()
+    {
+        await SendAsync(A, "x");
+        await RunAsync(CountSilently + CountAs("counts"));
+        await SendAsync(A, "missed");
+        await RunAsync(CountSilently);
+        Settings["Kafka:Streams:shop:IncompleteStores"] = "counts";
+        await RunAsync(CountSilently + CountAs("counts"));
+        Settings.Clear();
+        await SendAsync(A, "x");
+
+        await RunAsync(CountSilently + CountAs("counts"));
+
+        Assert.Equal("1 2", await ReadOutputAsync<long>());
+
+        static void CountSilently(StreamsBuilder streams) => streams.From<string, string>("in").GroupByKey().Count("kept");
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_joined_table_returns_without_a_gap_because_its_own_topic_has_waited()
+    {
+        await Kafka.Admin.CreateTopicAsync("prices", 2, cancellationToken: Token);
+        await SendAsync([new("prices", A, "1")]);
+        await SendAsync(A, "x");
+        await RunAsync(Join);
+        await SendAsync(A, "x");
+        await RunAsync(Ignore);
+        await SendAsync([new("prices", A, "2")]);
+        await SendAsync(A, "x");
+
+        await RunAsync(Join);
+
+        Assert.Equal("1 2", await ReadOutputAsync<string>());
+
+        static void Join(StreamsBuilder streams) =>
+            streams.From<string, string>("in").Join(streams.Table<string, string>("prices")).Select(pair => pair.Right).To("out");
+    }
+
     private static void Ignore(StreamsBuilder streams) => streams.From<string, string>("in").ForEach((_, _) => { });
 
     private static Action<StreamsBuilder> CountValues(bool isRepartitioned, string name = "counts") => isRepartitioned

@@ -38,6 +38,7 @@ internal sealed class InputFeed
         _sortMemoryBytes = ChooseSortMemory(context);
         _slackRecords = 16 * context.PartitionCounts.Values.Max();
         Committed = start.Offset.Value;
+        FedTopics = new FedTopics(context, start);
         input.Resume(Committed, start.Metadata);
         input.HasLag = true;
 
@@ -57,6 +58,8 @@ internal sealed class InputFeed
     public bool IsInternal { get; }
 
     public long Committed { get; set; }
+
+    public FedTopics FedTopics { get; }
 
     /// <summary>The offsets that are not processed yet, or null before the first fetch.</summary>
     public long? Lag { get; private set; }

@@ -32,8 +32,9 @@ internal sealed class TaskRun
         Check.That(Feeds.Length == start.Offsets.Length);
         Output.Tally.Counts[Counter.OutOfRange] = start.Deleted;
         Watermarks = new TaskWatermarks(context, this, _core, start);
-        StateGaps.MarkRepartitions(context, task.Part, _core.Marks);
-        _hasWorked = !start.IsCommitted;
+
+        // Even an idle task must commit that it has accepted a gap, because the next deploy no longer has the option.
+        _hasWorked = !start.IsCommitted || Array.Exists(Feeds, static feed => feed.FedTopics.ClosesGap);
         _offsets = start.Offsets;
         CheckReadMarks();
     }
@@ -108,15 +109,15 @@ internal sealed class TaskRun
         foreach (CommittedStore store in Owner.State.Stores)
         {
             string changelog = store.Partition.Topic;
-            _core.Marks.SetFed(changelog, _lastWritten.TryGetValue(changelog, out long last) ? last + 1 : store.Position.Offset);
+            _core.Marks.Set(changelog, _lastWritten.TryGetValue(changelog, out long last) ? last + 1 : store.Position.Offset);
         }
-        if (Array.Exists(Feeds, static feed => feed.FindPosition().Offset != feed.Committed)) _core.Marks.OnRecordsPassed();
         Func<string, bool> isReadNow = topic => Array.Exists(Feeds, feed => feed.Id.Topic == topic && feed.FindPosition().Offset > 0);
         return _offsets = Array.ConvertAll(Feeds, feed =>
         {
             (long offset, SortCursor cursor) = feed.FindPosition();
             cursor.Write(_core.Marks);
             Watermarks.WriteMarks(feed);
+            feed.FedTopics.WriteMarks(_core.Marks, offset);
             _context.ReadPartitions.WriteMarks(_core.Marks, feed.Id, isReadNow);
             string metadata = _core.GetMetadata(feed.Input);
             _context.ReadPartitions.RemoveMarks(_core.Marks, feed.Id);

@@ -57,7 +57,7 @@ internal sealed record TaskStart(TopicPartitionOffset[] Offsets, bool IsCommitte
         if (task.State.Stores.FirstOrDefault(store => store.Position.Offset < written[store.Partition]) is { } behind)
             throw RuntimeErrors.RestoreEndedEarly(behind.Partition, behind.Position.Offset, written[behind.Partition]);
         foreach (CommittedStore store in task.State.Stores) context.Partitioners.ThrowIfMoved(store, context.PartitionCounts);
-        StateGaps.ThrowIfAny(context, task, offsets);
+        foreach (TopicPartitionOffset offset in offsets) new FedTopics(context, offset).ThrowIfStateHasGap(task.State);
         if (committed.Count == 0) await RequireNoOrphanedStateAsync(context, task, inputs, cancellationToken).ConfigureAwait(false);
         return new TaskStart([.. offsets], deleted == 0 && inputs.All(committed.ContainsKey), deleted);
     }

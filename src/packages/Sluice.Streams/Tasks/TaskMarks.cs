@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
-using Sluice.Base;
 
 namespace Sluice.Streams.Tasks;
 
@@ -10,8 +9,7 @@ namespace Sluice.Streams.Tasks;
 /// <remarks>
 /// The format is big-endian and in Base64. It begins as Java's does: the byte 2, the partition's time (int64), and 0 (int32) for no
 /// entries. Each mark follows with a hash of its name (int32) and its value (int64), because brokers take only 4,096 characters by default.
-/// The marks behind the mark <c>/fed</c> name the internal topics that the task feeds, and those that earlier versions of the topology
-/// fed. Once records have passed without such a topic, its value <c>v</c> becomes <c>-2 - v</c>.
+/// The marks of <see cref="Fed"/> come last, behind the mark <c>/fed</c>.
 /// </remarks>
 internal sealed class TaskMarks
 {
@@ -31,9 +29,10 @@ internal sealed class TaskMarks
 
     private readonly Dictionary<int, Mark> _marks = new() { [SequenceId] = new() };
     private readonly Dictionary<int, (string Step, string Layout)> _layouts = [];
-    private readonly Dictionary<int, long> _fed = [];
-    private readonly Dictionary<int, long> _fedEarlier = [];
     private Mark[] _all = [];
+
+    /// <summary>Marks that belong to one input, and outlast the topology that has written them. They take the room that is left.</summary>
+    public (int Id, long Value)[] Fed { get; set; } = [];
 
     /// <summary>Returns the value of a mark in an offset's metadata, or -1.</summary>
     public static long Find(string? metadata, string name)
@@ -44,8 +43,13 @@ internal sealed class TaskMarks
         return mark.Value;
     }
 
-    /// <summary>If records have passed while an internal topic was not fed, returns the last value of the topic's mark.</summary>
-    public static long? FindGap(string? metadata, string topic) => Find(metadata, topic) is < -1 and var value ? Flip(value) : null;
+    /// <summary>Returns what <see cref="Fed"/> was when an offset's metadata was written.</summary>
+    public static Dictionary<int, long> ReadFed(string? metadata) =>
+        ListMarks(Decode(metadata)).SkipWhile(static mark => mark.Id != FedId).Skip(1).DistinctBy(static mark => mark.Id).ToDictionary();
+
+    /// <summary>Returns the id of the mark with this name.</summary>
+    public static int Hash(string text) =>
+        Hashes.GetOrAdd(text, static name => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))));
 
     public Mark Get(string name)
     {
@@ -61,20 +65,6 @@ internal sealed class TaskMarks
     {
         if (value == -1) _marks.Remove(Hash(name));
         else _marks[Hash(name)] = new Mark { Value = value };
-    }
-
-    /// <summary>Notes that the task feeds an internal topic. <see cref="Find"/> returns the value.</summary>
-    public void SetFed(string topic, long value)
-    {
-        Check.That(value >= 0);
-        _fed[Hash(topic)] = value;
-        _fedEarlier.Remove(Hash(topic));
-    }
-
-    /// <summary>The internal topics that only an earlier version has fed have a gap from now on.</summary>
-    public void OnRecordsPassed()
-    {
-        foreach ((int id, long value) in _fedEarlier) _fedEarlier[id] = Math.Min(value, Flip(value));
     }
 
     /// <summary>Makes <see cref="Read"/> refuse state that a step with this name has written in another layout.</summary>
@@ -108,9 +98,8 @@ internal sealed class TaskMarks
     public string Write(long partitionTime)
     {
         _marks[SequenceId].Value++;
-        List<KeyValuePair<int, long>> all = [.. _marks.Select(static one => KeyValuePair.Create(one.Key, one.Value.Value))];
-        if (_fed.Count + _fedEarlier.Count > 0) all.AddRange([new(FedId, 0), .. _fed]);
-        all.AddRange(_fedEarlier.Take(MaxMarks - all.Count));
+        List<(int Id, long Value)> all = [.. _marks.Select(static one => (one.Key, one.Value.Value))];
+        if (Fed.Length > 0) all.AddRange(Fed.Prepend((FedId, 0)).Take(MaxMarks - all.Count));
         Span<byte> bytes = stackalloc byte[HeaderBytes + (all.Count * MarkBytes)];
         bytes[0] = Version;
         BinaryPrimitives.WriteInt64BigEndian(bytes[1..], partitionTime);
@@ -128,18 +117,10 @@ internal sealed class TaskMarks
     /// <summary>Takes over the marks, and returns the partition's time. That is -1 if a tool has committed the offset.</summary>
     public long Read(string? metadata)
     {
-        byte[] bytes = new byte[metadata?.Length ?? 0];
-        if (!Convert.TryFromBase64String(metadata ?? "", bytes, out int length) || length <= sizeof(long) || bytes[0] != Version) return -1;
+        byte[] bytes = Decode(metadata);
+        if (bytes is []) return -1;
         Dictionary<int, long> found = [];
-        for (int at = HeaderBytes; at + MarkBytes <= length; at += MarkBytes)
-        {
-            ReadOnlySpan<byte> entry = bytes.AsSpan(at, MarkBytes);
-            (int id, long value) = (BinaryPrimitives.ReadInt32BigEndian(entry), BinaryPrimitives.ReadInt64BigEndian(entry[sizeof(int)..]));
-
-            // A gap in any input counts, and gaps are negative.
-            if (found.ContainsKey(FedId)) _fedEarlier[id] = Math.Min(value, _fedEarlier.GetValueOrDefault(id, value));
-            found[id] = value;
-        }
+        foreach ((int id, long value) in ListMarks(bytes)) found[id] = value;
 
         // After a change of the topology, inputs can come from different tasks, or have an old commit. The newest one counts.
         bool isNewest = found.GetValueOrDefault(SequenceId, -1) > _marks[SequenceId].Value;
@@ -152,10 +133,22 @@ internal sealed class TaskMarks
         return BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(1));
     }
 
-    private static long Flip(long value) => -2 - value;
+    /// <summary>Returns no bytes if the metadata has another format.</summary>
+    private static byte[] Decode(string? metadata)
+    {
+        byte[] bytes = new byte[metadata?.Length ?? 0];
+        bool hasTime = Convert.TryFromBase64String(metadata ?? "", bytes, out int length) && length > sizeof(long);
+        return hasTime && bytes[0] == Version ? bytes[..length] : [];
+    }
 
-    private static int Hash(string text) =>
-        Hashes.GetOrAdd(text, static name => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))));
+    private static IEnumerable<(int Id, long Value)> ListMarks(byte[] bytes)
+    {
+        for (int at = HeaderBytes; at + MarkBytes <= bytes.Length; at += MarkBytes)
+        {
+            int id = BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(at));
+            yield return (id, BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(at + sizeof(int))));
+        }
+    }
 
     private static StreamsFailedException LayoutChanged(string step, string layout) => new(new Error(
         ErrorCode.InvalidConfig,

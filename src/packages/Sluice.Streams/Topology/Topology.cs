@@ -1,5 +1,3 @@
-using Sluice.Streams.State;
-
 namespace Sluice.Streams.Topologies;
 
 /// <summary>What an application reads, keeps and writes.</summary>
@@ -55,16 +53,6 @@ internal sealed class Topology
         }
         return all;
     }
-
-    /// <summary>Returns the stores that the records of a topic reach.</summary>
-    public StoreDescription[] FindStoresBehind(string topic) =>
-    [
-        .. from part in Subtopologies
-           from step in part.Steps
-           where step.Stores.Count > 0 && AddUpstream(step.Sources).Contains(topic)
-           from store in step.Stores
-           select store,
-    ];
 
     /// <summary>Returns the inputs and repartition topics whose records reach a store or a join with one.</summary>
     public HashSet<string> FindStateSources() => AddUpstream(

@@ -1,0 +1,75 @@
+using Sluice.Streams.State;
+using Sluice.Streams.Tasks;
+using Sluice.Streams.Topologies;
+
+namespace Sluice.Streams.Runtime;
+
+/// <summary>
+/// The changelogs and repartition topics that the records of one input partition reach, now and in earlier versions of the topology.
+/// They show when state lacks records because its step was removed and added again, as in a rollback.
+/// </summary>
+/// <remarks>
+/// The input's offset has a mark <c>/fed/TOPIC/TOPIC_ID</c> for each of them, so a topic that is created again has no past.
+/// A mark is 0, and becomes 1 when the offset moves in a version that doesn't feed the topic.
+/// </remarks>
+internal sealed class FedTopics
+{
+    private const long Complete = 0;
+    private const long HasGap = 1;
+
+    private readonly StreamsContext _context;
+    private readonly TopicPartitionOffset _start;
+    private readonly Dictionary<int, long> _committed;
+    private readonly int[] _fedNow;
+
+    public FedTopics(StreamsContext context, TopicPartitionOffset start)
+    {
+        (_context, _start, _committed) = (context, start, TaskMarks.ReadFed(start.Metadata));
+        IEnumerable<string> changelogs = ListSteps().SelectMany(static step => step.Stores, (_, store) => store.ChangelogTopic(context.Id));
+        IEnumerable<string> repartitions = from topic in context.Topology.RepartitionTopics where Reaches(topic.Upstream) select topic.Name;
+        _fedNow = [.. changelogs.Concat(repartitions).Select(FindMarkId)];
+    }
+
+    /// <summary>True if the committed offset names a gap that the next commit forgets.</summary>
+    public bool ClosesGap => Array.Exists(_fedNow, id => _committed.GetValueOrDefault(id) == HasGap);
+
+    /// <summary>Call this when the task's state is restored. An empty store may begin anywhere, as that of a new step does.</summary>
+    public void ThrowIfStateHasGap(TaskState state)
+    {
+        IEnumerable<string> empty = from store in state.Stores where store.MaxTime < 0 select store.Description.Name;
+        string[] incomplete = [.. FindGaps().Except(empty).Except(_context.Options.IncompleteStores)];
+        if (incomplete is not []) throw RuntimeErrors.StateHasGap(_context.Id, incomplete, _start.TopicPartition);
+    }
+
+    /// <summary>Returns the names of the stores that lack records of this input.</summary>
+    public IEnumerable<string> FindGaps() =>
+        from step in ListSteps()
+        where !IsCheckedDownstream(step)
+        from store in step.Stores
+        where FindMark(store.ChangelogTopic(_context.Id)) == HasGap
+        select store.Name;
+
+    /// <summary>Sets the marks for a commit of this offset.</summary>
+    public void WriteMarks(TaskMarks marks, long offset)
+    {
+        bool haveRecordsPassed = offset != _start.Offset.Value;
+        marks.Fed =
+        [
+            .. _fedNow.Select(static id => (id, Complete)),
+            .. from mark in _committed where !_fedNow.Contains(mark.Key) select (mark.Key, haveRecordsPassed ? HasGap : mark.Value),
+        ];
+    }
+
+    /// <summary>If a step's repartition topic has got all records, the task that reads the topic knows which the step has missed.</summary>
+    private bool IsCheckedDownstream(Step step) =>
+        !step.Sources.Contains(_start.Topic) && step.Sources.Any(topic => FindMark(topic) == Complete);
+
+    private IEnumerable<Step> ListSteps() => _context.Topology.Subtopologies.SelectMany(static part => part.Steps)
+        .Where(step => step.Stores.Count > 0 && Reaches(step.Sources));
+
+    private bool Reaches(IEnumerable<string> topics) => _context.Topology.AddUpstream(topics).Contains(_start.Topic);
+
+    private long? FindMark(string topic) => _committed.TryGetValue(FindMarkId(topic), out long value) ? value : null;
+
+    private int FindMarkId(string topic) => TaskMarks.Hash($"/fed/{topic}/{_context.TopicIds.GetValueOrDefault(topic)}");
+}

@@ -1,0 +1,99 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Sluice.Streams;
+using Sluice.Streams.Runtime;
+using Sluice.Streams.Tasks;
+using Xunit;
+
+namespace Sluice.StreamsTests.Rules;
+
+/// <summary>Which stores lack records of the topic <c>in</c> after some versions of a topology have run.</summary>
+public sealed class FedTopicsTests
+{
+    private static readonly Dictionary<string, Action<KStream<string, string>>> Versions = new()
+    {
+        ["none"] = input => input.ForEach((_, _) => { }),
+        ["direct"] = input => input.GroupByKey().Count("counts"),
+        ["renamed"] = input => input.GroupByKey().Count("totals"),
+        ["relayed"] = input => input.Repartition("relay").GroupByKey().Count("counts"),
+        ["rerouted"] = input => input.Repartition("other").GroupByKey().Count("counts"),
+        ["relay-only"] = input => input.Repartition("relay").ForEach((_, _) => { }),
+        ["both-ways"] = input => input.Merge(input.Repartition("relay")).GroupByKey().Count("counts"),
+        ["two-relayed"] = input =>
+        {
+            KStream<string, string> relayed = input.Repartition("relay");
+            relayed.GroupByKey().Count("first");
+            relayed.GroupByKey().Count("counts");
+        },
+    };
+
+    private TopicPartitionOffset _offset = new("in", 0, 0);
+
+    /// <summary>A version with a question mark commits, but gets no record.</summary>
+    [Theory]
+    [InlineData("direct none direct", "counts")]
+    [InlineData("direct none none? direct", "counts")]
+    [InlineData("direct none? direct", "")]
+    [InlineData("direct none? none direct", "counts")]
+    [InlineData("direct none direct? direct", "")]
+    [InlineData("direct none renamed", "")]
+    [InlineData("direct renamed direct", "counts")]
+    [InlineData("none direct", "")]
+    [InlineData("direct relayed direct", "")]
+    [InlineData("relayed direct relayed", "")]
+    [InlineData("direct none relayed", "counts")]
+    [InlineData("relayed none direct", "counts")]
+    [InlineData("relayed none rerouted", "counts")]
+    [InlineData("two-relayed none relayed", "counts")]
+    [InlineData("two-relayed none two-relayed", "first counts")]
+    [InlineData("relayed relay-only relayed", "")] // The task that reads the repartition topic has the gap.
+    [InlineData("both-ways relay-only both-ways", "counts")]
+    public void A_store_has_a_gap_if_records_have_passed_without_reaching_it(string history, string expected)
+    {
+        string[] versions = history.Split(' ');
+        foreach (string version in versions[..^1]) Run(version.TrimEnd('?'), records: version.EndsWith('?') ? 0 : 1);
+
+        Assert.Equal(expected, string.Join(' ', new FedTopics(CreateContext(versions[^1]), _offset).FindGaps()));
+    }
+
+    [Fact]
+    public void A_changelog_that_was_created_again_has_no_gap()
+    {
+        Run("relayed", records: 1);
+        Run("none", records: 1);
+        StreamsContext context = CreateContext("relayed");
+
+        context.TopicIds = new Dictionary<string, Uuid> { ["app-counts-changelog"] = new(1, 2) };
+
+        Assert.Empty(new FedTopics(context, _offset).FindGaps());
+    }
+
+    [Theory]
+    [InlineData("direct", true)]
+    [InlineData("none", false)]
+    public void Only_the_version_that_accepts_a_gap_must_commit_at_once(string version, bool expected)
+    {
+        Run("direct", records: 1);
+        Assert.False(new FedTopics(CreateContext(version), _offset).ClosesGap);
+
+        Run("none", records: 1);
+
+        Assert.Equal(expected, new FedTopics(CreateContext(version), _offset).ClosesGap);
+    }
+
+    private static StreamsContext CreateContext(string version)
+    {
+        ServiceProvider services = new ServiceCollection().BuildServiceProvider();
+        var builder = new StreamsBuilder("app", SerdeRegistry.Default, services);
+        Versions[version](builder.From<string, string>("in"));
+        return new StreamsContext(builder.Build(), new(), null!, null!, services, TimeProvider.System, NullLogger.Instance);
+    }
+
+    private void Run(string version, int records)
+    {
+        var marks = new TaskMarks();
+        long next = _offset.Offset.Value + records;
+        new FedTopics(CreateContext(version), _offset).WriteMarks(marks, next);
+        _offset = new TopicPartitionOffset("in", 0, next, Metadata: marks.Write(0));
+    }
+}
