@@ -34,13 +34,7 @@ internal static class OwnRequests
             new FetchRequest { ReplicaId = 2, ReadsStore = true, Topics = [new() { TopicId = topic, Partitions = [new()] }] },
         "tell a leader that a follower's disk is full" =>
             new FetchRequest { ReplicaId = 2, Topics = [new() { TopicId = topic, Partitions = [new() { UsesReserve = true }] }] },
-        "tell a share group of deleted jobs" => new ShareFetchRequest
-        {
-            GroupId = "g",
-            MemberId = "AAAAAAAAAAAAAAAAAAAAAg",
-            MaxRecords = 1,
-            Topics = [new() { TopicId = topic, Partitions = [new()] }],
-        },
+        "tell a share group of deleted jobs" => CreateShareFetch(topic),
         "note how many partitions a group knew" =>
             new OffsetCommitRequest { GroupId = "g", Topics = [new() { Name = "t", Partitions = [new()] }] },
         "mark a commit as a reset" =>
@@ -77,6 +71,14 @@ internal static class OwnRequests
             Resources = [new() { ResourceType = 2, ResourceName = "t", ConfigurationKeys = ["sluice.schedule.target"] }],
         },
         _ => CreateForController(name),
+    };
+
+    private static ShareFetchRequest CreateShareFetch(Uuid topic) => new()
+    {
+        GroupId = "g",
+        MemberId = "AAAAAAAAAAAAAAAAAAAAAg",
+        MaxRecords = 1,
+        Topics = [new() { TopicId = topic, Partitions = [new()] }],
     };
 
     private static IMessage CreateForController(string name) => name switch
