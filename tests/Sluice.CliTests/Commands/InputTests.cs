@@ -69,7 +69,7 @@ public sealed class InputTests
     [InlineData("sluice.retention.from.arrival", "true", "false", true)]
     [InlineData("sluice.retention.from.arrival", "false", null, false)]
     [InlineData("sluice.retention.from.arrival", null, "true", false)]
-    public void Only_tighter_retention_may_delete_records(string name, string before, string? after, bool expected) =>
+    public void Only_tighter_retention_may_delete_records(string name, string? before, string? after, bool expected) =>
         Assert.Equal(expected, RetentionRisk.MayDeleteRecords(name, before, after));
 
     [Theory]

@@ -116,6 +116,25 @@ public sealed class GroupAgeTests : IAsyncDisposable
         Assert.Equal(1, _cluster.Faults.Count(ApiKey.Fetch));
     }
 
+    [Fact]
+    public async Task The_age_follows_a_group_that_goes_back_or_catches_up_and_a_log_that_is_trimmed()
+    {
+        await StartAsync(1);
+        foreach (int minutes in (int[])[30, 20, 10]) await WriteAsync([Record(0, minutes)]);
+
+        foreach ((long offset, int minutes) in ((long, int)[])[(2, 10), (3, 0), (1, 20), (0, 30)])
+        {
+            await CommitAsync(1, offset);
+            Assert.Equal((minutes, Accuracy.Exact), await LookAsync());
+        }
+        await _kafka.Admin.DeleteRecordsAsync([new("orders", 0, 2)], Token);
+        Assert.Equal((10, Accuracy.Exact), await LookAsync());
+        await _kafka.Admin.DeleteRecordsAsync([new("orders", 0, 3)], Token);
+        Assert.Equal((0, Accuracy.Exact), await LookAsync());
+
+        Assert.Equal(4, _cluster.Faults.Count(ApiKey.Fetch));
+    }
+
     private async Task StartAsync(int partitions)
     {
         _cluster = await TestCluster.StartAsync(options => options.Topic("orders", partitions), Token);
