@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Sluice.PipeTests.FromPostgres;
 using Sluice.PipeTests.ToPostgres;
 using Sluice.Protocol;
 using Sluice.Testing;
@@ -41,6 +42,57 @@ public sealed class PipeCommandTests
         await using SinkRig rig = await SinkRig.StartAsync("CREATE TABLE t (v int)");
 
         await RunningPipe.ExpectAsync(rig.Cluster, rig.Command(flags), exitCode, message);
+    }
+
+    [Theory]
+    [InlineData(GroupKind.Classic, "sluice-pipe.p:in:")]
+    [InlineData(GroupKind.Consumer, "sluice-pipe.p:in:", "-X", "group.protocol=consumer")]
+    [InlineData(GroupKind.Classic, "mine", "-X", "client.id=mine")]
+    public async Task A_sink_joins_its_group_with_its_own_defaults_unless_the_user_sets_others(
+        GroupKind kind, string clientId, params string[] flags)
+    {
+        await using SinkRig rig = await SinkRig.StartAsync("CREATE TABLE t (v int)");
+        await rig.SendAsync("{'v':1}");
+        await using RunningPipe pipe = rig.Start(flags);
+        GroupDescription group = null!;
+        await rig.WaitForRowsAsync(pipe, "1");
+
+        await pipe.UntilAsync(async () => (group = await rig.Client.Admin.DescribeGroupAsync("sluice-pipe.p")).Members is [_]);
+
+        Assert.Equal(kind, group.Kind);
+        Assert.StartsWith(clientId, group.Members[0].ClientId);
+    }
+
+    [Fact]
+    public async Task The_list_has_sources_and_sinks_by_name_and_no_other_group()
+    {
+        await using SourceRig rig = await SourceRig.StartAsync(SourceRig.Orders + "CREATE TABLE copy (LIKE orders)");
+        ProgramResult first = await rig.CatchUpAsync();
+        string[] sink = ["pipe", "to-postgres", "z", "--database", rig.Url, "--topic", rig.TopicOf(), "--table", "copy"];
+        await RunningPipe.ExpectAsync(rig.Cluster, [.. sink, "--until-caught-up"], 0);
+        await rig.ExecuteAsync("INSERT INTO orders VALUES (1)");
+        await rig.CatchUpAsync();
+        await RunningPipe.ExpectAsync(rig.Cluster, ["consume", rig.TopicOf(), "--group", "other", "-n", "1"], 0);
+
+        await Until.TrueAsync(
+            async () => (await RunningPipe.ExpectAsync(rig.Cluster, ["pipe", "list"], 0)).Out.EndsWith(
+                $"lagBytes\n{rig.Name}\tfrom-postgres\tstopped\t\t\nz\tto-postgres\tstopped\t2\t\n"),
+            pauseMs: 100, what: "both pipes are listed as stopped");
+
+        Assert.Contains("Copying public.orders.", first.Error);
+        Assert.DoesNotContain("Following", first.Error);
+    }
+
+    [Fact]
+    public async Task A_topic_whose_name_leaves_no_room_for_that_of_its_dead_letters_is_refused()
+    {
+        await using SinkRig rig = await SinkRig.StartAsync("CREATE TABLE t (v int)");
+        string topic = new('x', 249);
+        await rig.Client.Admin.CreateTopicAsync(topic, partitions: 1);
+
+        string[] command = [.. rig.Command("--dead-letters").Select(word => word == "in" ? topic : word)];
+
+        await RunningPipe.ExpectAsync(rig.Cluster, command, 2, "The dead letters can't go to");
     }
 
     [Fact]

@@ -107,6 +107,7 @@ public sealed class ReleasedPipesTests : IDisposable
 
     private static JsonObject Replace(JsonObject stored, JsonNode values)
     {
+        stored.Remove("last"); // No other server has that commit.
         foreach ((string member, JsonNode? value) in stored.ToArray())
         {
             if (value is JsonObject inner) Replace(inner, values);

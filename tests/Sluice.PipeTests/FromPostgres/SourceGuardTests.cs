@@ -167,6 +167,7 @@ public sealed class SourceGuardTests
         await using KafkaClient client = rig.Cluster.CreateClient();
         await using var pipe = new RunningPipe(rig.Cluster, [.. rig.Command([]), "--metrics", "127.0.0.1:0"]);
         await pipe.UntilAsync(async () => (await pipe.GetAsync("/metrics")).Contains("sluice_pipe_slot_wal_bytes"));
+        Assert.Contains("sluice_pipe_lag_bytes{", await pipe.GetAsync("/metrics"));
 
         await client.Admin.DeleteTopicAsync(topic.Replace("NAME", rig.Name));
         await client.Admin.EnsureTopicAsync(topic.Replace("NAME", rig.Name), partitions: 1);

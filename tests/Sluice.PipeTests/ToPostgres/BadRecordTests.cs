@@ -204,6 +204,6 @@ public sealed class BadRecordTests
 
         await pipe.UntilAsync(() => Task.FromResult(pipe.Errors.Contains("stuck")), TimeSpan.FromMinutes(10));
 
-        await pipe.EndsAsync(6, "stuck for 10 min", "The record at offset 1 of in-0 can't be stored.\n  The same command", "in\t1\t0\t1");
+        await pipe.EndsAsync(6, "stuck for 10 min", "The same command goes on", "in\t1\t0\t1");
     }
 }

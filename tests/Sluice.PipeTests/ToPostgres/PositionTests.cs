@@ -9,6 +9,10 @@ public sealed class PositionTests
 {
     private const string Table = "CREATE TABLE t (v int)";
 
+    /// <summary>The process hears of a rebalance at once, and stays in its group however slow the machine is.</summary>
+    private static readonly string[] Steady =
+        ["-X", "group.protocol=classic", "-X", "session.timeout.ms=600000", "-X", "heartbeat.interval.ms=50"];
+
     [Fact]
     public async Task A_pipe_whose_records_were_deleted_stops_until_it_is_deleted()
     {
@@ -99,7 +103,7 @@ public sealed class PositionTests
         string[] second = ["pipe", "to-postgres", "p", "--database", other.Url, "--topic", "in", "--table", "t", "--until-caught-up"];
         await rig.SendAsync("{'v':1}");
         await rig.SendAsync(1, (null, "{'v':2}"));
-        await using RunningPipe first = rig.Start();
+        await using RunningPipe first = rig.Start(Steady);
         await rig.WaitForRowsAsync(first, "1", "2");
 
         await RunningPipe.ExpectAsync(rig.Cluster, second, 1, "to another place", "Choose another name");
@@ -271,11 +275,10 @@ public sealed class PositionTests
     public async Task Two_processes_share_the_partitions_and_take_over_from_each_other()
     {
         await using SinkRig rig = await StartAsync(Table, partitions: 2);
-        string[] flags = ["-X", "heartbeat.interval.ms=50"];
-        await using RunningPipe first = rig.Start(flags);
+        await using RunningPipe first = rig.Start(Steady);
         await SendToBothAsync(1);
         await rig.WaitForRowsAsync(first, "1", "1");
-        await using RunningPipe second = rig.Start(flags);
+        await using RunningPipe second = rig.Start(Steady);
         await first.UntilAsync(async () =>
             (await rig.Client.Admin.DescribeGroupAsync("sluice-pipe.p")).Members is [{ Partitions: [_] }, { Partitions: [_] }]);
         await SendToBothAsync(2);

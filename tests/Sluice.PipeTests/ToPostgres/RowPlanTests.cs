@@ -198,6 +198,19 @@ public sealed class RowPlanTests
     }
 
     [Fact]
+    public void A_field_goes_to_the_column_with_its_name_or_in_snake_case_or_in_lower_case_wherever_it_stands()
+    {
+        TargetColumn id = CreateTable(ignoresOrder: true).Columns[0] with { IsKey = false };
+        TargetColumn[] columns = [.. ((string[])["aB", "a_b", "ab", "cd"]).Select(name => id with { Name = name })];
+        var reader = new RowReader(new("t", "public", "", columns) { IgnoresOrder = true, ForeignKeys = [] }, ignoresUnknownFields: true);
+        string unknown = string.Concat(Enumerable.Range(0, 30).Select(static field => $"'x{field}':0,"));
+
+        foreach (string value in (string[])["{'aB':1,'cD':2}", "{'cD':3,'A b':4}", $"{{{unknown}'AB':5,'aB':6}}"]) Add(reader, value);
+
+        Assert.Equal("Write 1,,6 ,4, ,,5 2,3,", Show(reader));
+    }
+
+    [Fact]
     public void The_name_of_an_unknown_field_is_cut_short() => Assert.Contains(
         $"\"{new string('x', 100)}…\"",
         Add(new RowReader(CreateTable(ignoresOrder: true), ignoresUnknownFields: false), $"{{'{new string('x', 101)}':1}}")?.Reason);
