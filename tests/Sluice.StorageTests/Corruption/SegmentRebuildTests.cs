@@ -394,6 +394,9 @@ public sealed class SegmentRebuildTests
         using SegmentRebuild rebuild = replica.BeginRebuild()!;
         while (Advance(rebuild) == RebuildStep.NeedsRecords)
             Assert.True(rebuild.Offer(Fetch(Peer, rebuild.Wanted.FirstOffset, 1), believesGaps: false, committedEnd: 0));
+
+        // A segment that is listed anew would no longer show that it differs from what it was.
+        replica.State.Segments[1].Listed = replica.State.Segments[1].Listed!.Value with { OffsetSum = 7 };
         ListedSegment?[] before = [replica.State.Segments[1].Listed, replica.State.Segments[3].Listed];
 
         Assert.True(rebuild.Replace(Now));
