@@ -95,6 +95,19 @@ public sealed class StateAndOffsetsTests : ShopFixture
     }
 
     [Fact]
+    public async Task An_input_that_returns_after_its_offsets_have_expired_stops_the_start()
+    {
+        await Kafka.Admin.CreateTopicAsync("other", 2, cancellationToken: Token);
+        await SendAsync([new("in", A, "x"), new("other", A, "x")]);
+        await RunAsync(CountBoth);
+        await SendAsync([new("in", A, "x"), new("in", D, "x")]);
+        await RunAsync(Count);
+        await DeleteOffsetsAsync("other", 0, 1);
+
+        Assert.Matches("SLU5324.*--topic other", await FailAsync(CountBoth));
+    }
+
+    [Fact]
     public async Task A_renamed_step_stops_the_start_until_its_old_store_is_retired()
     {
         await SendAsync(A, "x");

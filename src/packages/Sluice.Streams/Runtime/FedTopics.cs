@@ -11,6 +11,8 @@ namespace Sluice.Streams.Runtime;
 /// <remarks>
 /// The input's offset has a mark <c>/fed/TOPIC/TOPIC_ID</c> for each of them, so a topic that is created again has no past.
 /// A mark is 0, and becomes 1 when the offset moves in a version that doesn't feed the topic.
+/// The marks <c>/input/TOPIC/TOPIC_ID</c> name the other inputs that have ever fed state. The offsets of a removed input can expire, and
+/// without its mark, the input would look new when it returns.
 /// </remarks>
 internal sealed class FedTopics
 {
@@ -33,6 +35,10 @@ internal sealed class FedTopics
     /// <summary>True if the committed offset names a gap that the next commit forgets.</summary>
     public bool ClosesGap => Array.Exists(_fedNow, id => _committed.GetValueOrDefault(id) == HasGap);
 
+    /// <summary>True if an offset says that some version of the topology has put records of the topic into its state.</summary>
+    public static bool HasFedState(TopicDescription input, IEnumerable<TopicPartitionOffset> offsets) =>
+        offsets.Any(offset => TaskMarks.ReadFed(offset.Metadata).ContainsKey(FindInputId(input.Name, input.Id)));
+
     /// <summary>Call this when the task's state is restored. An empty store may begin anywhere, as that of a new step does.</summary>
     public void ThrowIfStateHasGap(TaskState state)
     {
@@ -53,12 +59,19 @@ internal sealed class FedTopics
     public void WriteMarks(TaskMarks marks, long offset)
     {
         bool haveRecordsPassed = offset != _start.Offset.Value;
+        IEnumerable<int> inputs =
+            from topic in _context.Topology.InputTopics
+            where topic != _start.Topic && _context.ReadPartitions.ContainsAnyNear(new(topic, _start.Partition))
+            select FindInputId(topic, _context.TopicIds.GetValueOrDefault(topic));
         marks.Fed =
         [
             .. _fedNow.Select(static id => (id, Complete)),
             .. from mark in _committed where !_fedNow.Contains(mark.Key) select (mark.Key, haveRecordsPassed ? HasGap : mark.Value),
+            .. inputs.Except(_committed.Keys).Select(static id => (id, Complete)),
         ];
     }
+
+    private static int FindInputId(string topic, Uuid id) => TaskMarks.Hash($"/input/{topic}/{id}");
 
     /// <summary>If a step's repartition topic has got all records, the task that reads the topic knows which the step has missed.</summary>
     private bool IsCheckedDownstream(Step step) =>

@@ -86,8 +86,13 @@ internal sealed class OffsetChecks(
         TopicPartition[] lacking = [.. ListPartitions(_sources).Except(offsets.Select(static offset => offset.TopicPartition))];
 
         // Only the application's own commits can tell that a partition is new.
+        HashSet<string> returning =
+        [
+            .. context.Topology.FindStateSources().Intersect(found.Keys).Except(offsets.Select(static offset => offset.Topic))
+                .Where(topic => FedTopics.HasFedState(found[topic], offsets)),
+        ];
         TopicPartition[] suspects = offsets.Any(IsOfApplication)
-            ? Array.FindAll(lacking, partition => context.ReadPartitions.IsNamedBy(offsets, partition))
+            ? Array.FindAll(lacking, id => returning.Contains(id.Topic) || context.ReadPartitions.IsNamedBy(offsets, id))
             : lacking;
         if (suspects is []) return [];
         var ends = await TaskStart.ListAsync(context, suspects, OffsetSpec.Latest, cancellationToken).ConfigureAwait(false);

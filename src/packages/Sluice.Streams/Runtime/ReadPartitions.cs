@@ -34,6 +34,9 @@ internal sealed class ReadPartitions(Topology topology)
 
     public bool Contains(TopicPartition partition) => (GetBits(partition.Topic, partition.Partition) & FindBit(partition.Partition)) != 0;
 
+    /// <summary>True if the partition, or another among the same 63, was read.</summary>
+    public bool ContainsAnyNear(TopicPartition partition) => GetBits(partition.Topic, partition.Partition) != 0;
+
     /// <param name="committed">Offsets whose commit is confirmed.</param>
     public void Add(IEnumerable<TopicPartitionOffset> committed)
     {
