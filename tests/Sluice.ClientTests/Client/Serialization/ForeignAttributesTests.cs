@@ -142,7 +142,7 @@ public sealed partial class ForeignAttributesTests
     private static string WriteKey<T>(T key)
     {
         var writer = new ArrayBufferWriter<byte>();
-        SerdeRegistry.Default.Get<T>().Serialize(key, writer, SerdeExtensions.Key);
+        new SerdeRegistry().Get<T>().Serialize(key, writer, SerdeExtensions.Key);
         return Encoding.UTF8.GetString(writer.WrittenSpan);
     }
 

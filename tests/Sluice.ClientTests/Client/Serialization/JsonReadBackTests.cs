@@ -58,7 +58,7 @@ public sealed partial class JsonReadBackTests
     public void A_struct_that_would_be_lost_is_refused_by_the_sender_and_is_not_the_fault_of_a_record()
     {
         Assert.Equal(0, RoundTrip(new Cents(0), false).Euros);
-        Assert.Throws<InvalidOperationException>(static () => SerdeRegistry.Default.Get<List<Cents>>().Serialize([new(250)]));
+        Assert.Throws<InvalidOperationException>(static () => new SerdeRegistry().Get<List<Cents>>().Serialize([new(250)]));
         var refusal = Assert.Throws<KafkaException>(static () => Read<List<Cents>>("""[{"euros":2.5}]"""));
         Assert.Contains("Euros", refusal.Message, StringComparison.Ordinal);
         Assert.True(refusal.IsRetriable);
@@ -73,11 +73,11 @@ public sealed partial class JsonReadBackTests
         new SerdeRegistry().UseJson(new JsonSerializerOptions { IgnoreReadOnlyProperties = true }).Get<Tagged>()
             .Deserialize("""{"Names":["a"]}"""u8.ToArray()).Names);
 
-    private static T Read<T>(string json) => SerdeRegistry.Default.Get<T>().Deserialize(Encoding.UTF8.GetBytes(json));
+    private static T Read<T>(string json) => new SerdeRegistry().Get<T>().Deserialize(Encoding.UTF8.GetBytes(json));
 
     private static T RoundTrip<T>(T value, bool withContext)
     {
-        ISerde<T> serde = (withContext ? new SerdeRegistry().UseJson(Events.Default) : SerdeRegistry.Default).Get<T>();
+        ISerde<T> serde = (withContext ? new SerdeRegistry().UseJson(Events.Default) : new()).Get<T>();
         return serde.Deserialize(serde.Serialize(value));
     }
 

@@ -140,7 +140,7 @@ public sealed partial class MisreadJsonTests
         Assert.Equal("""{"$type":2,"amount":5}""", Write(new Tip(5), new()));
 
         var key = new ArrayBufferWriter<byte>();
-        SerdeRegistry.Default.Get<Refund>().Serialize(refund, key, SerdeExtensions.Key);
+        new SerdeRegistry().Get<Refund>().Serialize(refund, key, SerdeExtensions.Key);
         Assert.Equal("""{"amount":5}""", Encoding.UTF8.GetString(key.WrittenSpan));
     }
 

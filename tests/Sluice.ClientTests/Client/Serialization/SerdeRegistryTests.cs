@@ -13,7 +13,7 @@ public sealed class SerdeRegistryTests
     [Fact]
     public void Other_types_are_written_as_JSON()
     {
-        ISerde<Order> serde = SerdeRegistry.Default.Get<Order>();
+        ISerde<Order> serde = new SerdeRegistry().Get<Order>();
         Assert.Equal("""{"orderId":"o-1","amount":9.5}""", Text(serde.Serialize(Sample)));
         Assert.Equal(Sample, serde.Deserialize("""{"ORDERID":"o-1","amount":"9.5"}"""u8.ToArray()));
         Assert.Null(serde.DeserializeNull());
@@ -98,7 +98,7 @@ public sealed class SerdeRegistryTests
     [Fact]
     public void A_failed_JSON_value_does_not_damage_the_next_one()
     {
-        ISerde<object> serde = SerdeRegistry.Default.Get<object>();
+        ISerde<object> serde = new SerdeRegistry().Get<object>();
         Assert.ThrowsAny<Exception>(() => serde.Serialize(new { Good = 1, Bad = (Action)(() => { }) }));
         Assert.Equal("""{"good":1}""", Text(serde.Serialize(new { Good = 1 })));
     }
@@ -106,7 +106,7 @@ public sealed class SerdeRegistryTests
     [Fact]
     public void Nothing_is_allocated_to_write_JSON()
     {
-        ISerde<Order> serde = SerdeRegistry.Default.Get<Order>();
+        ISerde<Order> serde = new SerdeRegistry().Get<Order>();
         var writer = new ArrayBufferWriter<byte>();
         long least = long.MaxValue;
         for (int attempt = 1; attempt <= 5; attempt++) // on a busy machine, the runtime sometimes counts a few KB by itself

@@ -35,7 +35,7 @@ public sealed class UsualEventsTests
 
     private static void Check<T>(T value)
     {
-        ISerde<T> serde = SerdeRegistry.Default.Get<T>();
+        ISerde<T> serde = new SerdeRegistry().Get<T>();
         byte[] written = serde.Serialize(value);
         Assert.Equal(JsonSerializer.Serialize(value, Plain), Encoding.UTF8.GetString(written));
         Assert.Equal(Encoding.UTF8.GetString(written), JsonSerializer.Serialize(serde.Deserialize(written), Plain));

@@ -76,7 +76,7 @@ public sealed partial class ValueKindsTests
     [InlineData(true, "true")]
     public void A_text_or_number_that_is_passed_as_object_can_be_read_as_object(object value, string json)
     {
-        ISerde<object> serde = SerdeRegistry.Default.Get<object>();
+        ISerde<object> serde = new SerdeRegistry().Get<object>();
         Assert.Equal(json, Assert.IsType<JsonElement>(serde.Deserialize(serde.Serialize(value))).GetRawText());
     }
 
@@ -146,7 +146,7 @@ public sealed partial class ValueKindsTests
     private static SerdeRegistry Create(bool withContext) => withContext ? new SerdeRegistry().UseJson(Kinds.Default) : new();
 
     private static string Write<T>(T value, SerdeRegistry? serdes = null) =>
-        Encoding.UTF8.GetString((serdes ?? SerdeRegistry.Default).Get<T>().Serialize(value));
+        Encoding.UTF8.GetString((serdes ?? new()).Get<T>().Serialize(value));
 
     private static void AssertRefused(string advice, Func<string> write) =>
         Assert.Contains(advice, Assert.Throws<InvalidOperationException>(write).Message, StringComparison.Ordinal);
