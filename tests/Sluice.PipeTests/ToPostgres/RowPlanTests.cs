@@ -106,7 +106,8 @@ public sealed class RowPlanTests
         TargetTable table = CreateTable(ignoresOrder: true);
         table.Columns[1] = table.Columns[1] with
         {
-            Kind = Enum.Parse<ColumnKind>(type.Split('[', ' ')[0]), Delimiter = type.Contains('[') ? ';' : null,
+            Kind = Enum.Parse<ColumnKind>(type.Split('[', ' ')[0]),
+            Delimiter = type.Contains('[') ? ';' : null,
         };
         var reader = new RowReader(table, ignoresUnknownFields: false);
 
