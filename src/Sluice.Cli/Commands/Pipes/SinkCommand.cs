@@ -67,7 +67,7 @@ internal abstract class SinkCommand(string kind, string description) : PipeComma
         if (identity is not null) properties.SetDefault("client.id", identity.ClientId);
 
         // Small fetches keep the memory low, however many partitions there are.
-        if (!properties.Values.ContainsKey("max.partition.fetch.bytes")) properties.SetDefault("fetch.max.bytes", $"{4 << 20}");
+        if (!properties.Values.ContainsKey("max.partition.fetch.bytes")) properties.SetDefault("fetch.max.bytes", $"{1 << 20}");
 
         // The partitions of a killed process wait for its session to end. Only in the classic protocol can a client make that short,
         // and a short one is safe here, because a process that has lost its partitions can't commit over the next one.
