@@ -25,10 +25,18 @@ if (args is not [var program, var count, .. var chosen] || !int.TryParse(count, 
     return 2;
 }
 
+if (chosen is []) chosen = [.. cells.Keys];
+string? missing = chosen.Contains("lake") && !Installed.Has("duckdb") ? "duckdb is not installed." : PostgresServer.Missing;
+if (missing is not null)
+{
+    await Console.Error.WriteLineAsync(missing);
+    return 2;
+}
+
 string[] settings = ["wal_level=logical", "autovacuum=off", "max_wal_size=8GB"];
 await using PostgresServer source = await PostgresServer.CreateAsync(settings: settings);
 await using PostgresServer target = await PostgresServer.CreateAsync(settings: settings[1..]);
 using var bench = new Bench(Path.GetFullPath(program), rows, source, target);
 Console.WriteLine($"{rows:N0} rows, PostgreSQL {source.Query("SHOW server_version")}");
-foreach (string cell in chosen.Length > 0 ? chosen : [.. cells.Keys]) await cells[cell](bench);
+foreach (string cell in chosen) await cells[cell](bench);
 return bench.HasMissedGoal ? 1 : 0;
