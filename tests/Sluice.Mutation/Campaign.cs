@@ -1,6 +1,10 @@
 namespace Sluice.Mutation;
 
-/// <summary>Draws a sample of mutants, lets each test project try to kill those of its areas, and prints the score.</summary>
+/// <summary>
+/// Draws a sample of mutants, lets each test project try to kill those of its areas, and prints the score.
+/// <para>The whole sample is compiled once, in memory, with a switch for each mutant. A test has failed if it takes five times as long as
+/// without the mutant, plus a few seconds.</para>
+/// </summary>
 internal static class Campaign
 {
     private const int GoalPercent = 90;

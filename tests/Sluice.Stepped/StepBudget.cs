@@ -5,6 +5,9 @@ namespace Sluice.Stepped;
 /// <summary>
 /// Lets steps take time, and finds those that are too long for a metadata lane or a processor loop. The other lanes are there for long
 /// work.
+/// <para>A step is charged for the metadata records that it encodes, decodes or applies, for each read of a partition's leader, replicas or
+/// ISR, and for the bytes that it sends or receives. Groups, ACLs, the disk and garbage collection cost nothing, and the effects of a step
+/// are visible as soon as it starts. A single simple loop over 200,000 partitions stays within the budget.</para>
 /// </summary>
 /// <param name="shortestTimedMs">
 /// Shorter steps take no time. With the default, the history of a small cluster doesn't change with each change of the prices.

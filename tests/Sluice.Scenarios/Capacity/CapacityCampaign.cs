@@ -1,6 +1,9 @@
 namespace Sluice.Scenarios.Capacity;
 
-/// <summary>Compares how much Sluice and Apache Kafka hold in the same small heap: <c>./campaign capacity</c>.</summary>
+/// <summary>
+/// Compares how much Sluice and Apache Kafka hold in the same small heap: <c>./campaign capacity</c>.
+/// <para>Beyond its limit, Sluice must respond with a retriable error, and must keep serving an existing client.</para>
+/// </summary>
 internal sealed class CapacityCampaign(Campaign campaign)
 {
     private const int HeapMiB = 384;

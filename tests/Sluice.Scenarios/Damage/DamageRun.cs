@@ -3,7 +3,11 @@ using Xunit;
 
 namespace Sluice.Scenarios.Damage;
 
-/// <summary>Rounds of damage under load. Each begins and ends with replicas that are in sync and equal.</summary>
+/// <summary>
+/// Rounds of damage under load. Each begins and ends with replicas that are in sync and equal.
+/// <para>Up to three nodes are damaged at once, while each record keeps one good copy. After each round, a scrub must leave no damage, and
+/// readers must get each record once.</para>
+/// </summary>
 internal sealed class DamageRun(ProcessCluster cluster, Random random)
 {
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

@@ -3,7 +3,11 @@ using Xunit;
 
 namespace Sluice.Scenarios.Growth;
 
-/// <summary>Under load, three nodes become five. Then one dies for good, another is removed, and a third loses its disk.</summary>
+/// <summary>
+/// Under load, three nodes become five. Then one dies for good, another is removed, and a third loses its disk.
+/// <para>No write may fail or be lost, partitions must get back to three replicas without an operator's command, and the brokers' data
+/// sizes may differ by at most 15 %.</para>
+/// </summary>
 internal sealed class GrowRun(Machines machines, KafkaClient kafka)
 {
     private const int Replicas = 3;

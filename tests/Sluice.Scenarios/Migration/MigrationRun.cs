@@ -3,6 +3,8 @@ namespace Sluice.Scenarios.Migration;
 /// <summary>
 /// Restarts all nodes three times, as docs/deploy/migrate-from-apache-kafka.md says: with Apache Kafka for comparison, with Sluice, and
 /// with Apache Kafka again. In both directions, the first node comes back with an empty disk.
+/// <para>The longest delay until a record reaches an application may be at most a second longer than during the restart of Kafka
+/// itself.</para>
 /// </summary>
 internal sealed class MigrationRun(MigrationOptions options, SecuredCluster cluster, JavaApplications applications)
 {

@@ -6,6 +6,7 @@ namespace Sluice.Scenarios.Outages;
 /// <summary>
 /// Watches a cluster in which no node is sick, and which must demote none: traffic is skewed, nodes restart one after the other, the links
 /// are long, nobody reaches the external listeners, and the processors may be overloaded.
+/// <para>One broker gets 2 MB/s more than the others, and a round trip between nodes takes 40 ms.</para>
 /// </summary>
 internal sealed class HealthyRun(OutageCluster cluster)
 {

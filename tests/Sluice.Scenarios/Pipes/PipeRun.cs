@@ -3,6 +3,8 @@ namespace Sluice.Scenarios.Pipes;
 /// <summary>
 /// One fault follows the other, while the pipes replicate a database under load and write its changes to a lake. In the end, the tables
 /// must be equal, and each change must be in its topic and in the lake once.
+/// <para>Only changes from before the end of the first copy may be missing from a topic. The copy is killed too, and sinks are paused until
+/// they lose their partitions. No pipe may end by itself, except at its start while a side is away.</para>
 /// </summary>
 internal sealed class PipeRun(PipeRig rig, Random random)
 {

@@ -11,6 +11,9 @@ namespace Sluice.Simulation.Clusters;
 /// <summary>
 /// One run of a whole cluster: clients follow the leaders and coordinators of replicated partitions while machines, processes and links
 /// fail. At the end all faults are repaired, and every replica must have every acknowledged record once.
+/// <para>All replicas of a compacted log must have the same live keys. One seed in six uses PLAIN for the controllers and has ACLs, and one
+/// in six damages files as <c>DamageSimulation</c> does. No run starts a second process with the id of a running broker;
+/// <c>FaultyBrokerTests</c> cover that.</para>
 /// </summary>
 internal sealed class ClusterSimulation : IDisposable
 {

@@ -13,7 +13,7 @@ namespace Sluice.Simulation.Clusters;
 /// <summary>
 /// Lets the topics of a run use a store that fails in every way, and damages uploads. The usual clients check that they get each
 /// acknowledged record. In the end, all replicas must show the same records, also after unclean elections, and the store has no orphans.
-/// The objects of another cluster must stay.
+/// The objects of another cluster must stay. Each run ends with the loss of all replicas of a partition.
 /// </summary>
 internal sealed class ClusterTiering(ClusterWorld world)
 {

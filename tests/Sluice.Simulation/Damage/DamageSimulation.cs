@@ -7,7 +7,20 @@ using Sluice.Stepped;
 
 namespace Sluice.Simulation.Damage;
 
-/// <summary>A run with few clients and much damage. After each round of faults, all replicas must become sound and equal.</summary>
+/// <summary>
+/// A run with few clients and much damage. After each round of faults, all replicas must become sound and equal.
+/// <para>At least one copy of each committed record stays intact. Partitions are not reassigned, and the topic that allows unclean
+/// elections is never damaged. Besides <c>QuorumSimulation</c>, only this simulation damages the metadata log.</para>
+/// <para>After a kill, damage beyond the recovery point looks like a torn write, and a replica that loses its folder or its topic id starts
+/// empty. So these kinds of damage hit one broker at a time, while the others are in sync. A broker loses power only after all earlier
+/// damage has been repaired, but it may be killed at any time.</para>
+/// <para>Between two scrubs, a broker loses either data (records, transaction indexes and leader epochs) or the files that would reveal the
+/// loss (inventories and their id, checkpoints and their checksums, and the marker of a clean shutdown), but not both. As an exception, one
+/// flushed segment may lose its records or its transaction index together with the inventory.</para>
+/// <para>A sealed segment is shortened or deleted only once the inventory lists it. <c>meta.properties</c>, <c>bootstrap.checkpoint</c>,
+/// <c>.sluice_*</c> and files that are being written are never harmed. If a batch was damaged while the broker that serves it was running,
+/// clients ignore the response that contains the batch.</para>
+/// </summary>
 internal sealed class DamageSimulation : WorkloadSimulation
 {
     private const int StepsPerTurn = 8;

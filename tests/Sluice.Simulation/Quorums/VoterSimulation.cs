@@ -11,6 +11,7 @@ namespace Sluice.Simulation.Quorums;
 /// One run of a cluster whose controller chooses the voters. Nodes stay away for long enough to be replaced, while the faults of
 /// <see cref="QuorumSimulation"/> hit the others. Afterwards the voters must be sound, stay so during a short outage, and replace one that
 /// dies for good.
+/// <para>Sound voters are three or five, spread over the racks.</para>
 /// </summary>
 internal sealed class VoterSimulation : IDisposable
 {

@@ -15,6 +15,7 @@ namespace Sluice.Simulation.Scale;
 /// Three controllers and a broker among many pretended brokers. A zone is lost or stopped and comes back, and the active controller may be
 /// killed in the middle of each change. No step may be too long, no healthy broker be fenced or demoted, and no election happen without a
 /// kill.
+/// <para>One leader balance check must return all leaderships to the preferred leaders.</para>
 /// </summary>
 internal sealed class ScaleSimulation : IDisposable
 {

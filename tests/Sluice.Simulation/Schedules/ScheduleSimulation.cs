@@ -10,6 +10,9 @@ namespace Sluice.Simulation.Schedules;
 /// <summary>
 /// A run with a schedule topic, whose records must be delivered once and never early. Some faults aim at a delivery or a copy that is half
 /// done. In the end, new leaders replay the logs, and all clocks jump ahead, so that everything that is still pending must come out.
+/// <para>Each record must reach the target unchanged and in order. It may be early only if the clock of a single node, or two clocks that
+/// agree, are wrong. It may be repeated only if a clock is wrong by many hours. A set of seeds fails if no leader has trimmed its
+/// log.</para>
 /// </summary>
 internal sealed class ScheduleSimulation : WorkloadSimulation
 {

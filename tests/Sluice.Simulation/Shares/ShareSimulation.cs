@@ -7,7 +7,12 @@ using Sluice.Stepped;
 
 namespace Sluice.Simulation.Shares;
 
-/// <summary>A run with only share groups. Some faults aim at the leaders of their partitions and at both of their coordinators.</summary>
+/// <summary>
+/// A run with only share groups. Some faults aim at the leaders of their partitions and at both of their coordinators.
+/// <para>A leader that was replaced without noticing it may deliver a record that a member has accepted in the meantime. A fetch without a
+/// response may have used up a delivery of any record (<c>RecordsExcusedByLostFetches</c>). Each session has only one request in flight,
+/// and groups begin at <c>earliest</c>.</para>
+/// </summary>
 internal sealed class ShareSimulation : WorkloadSimulation
 {
     private const int StepsPerAimedFault = 500;

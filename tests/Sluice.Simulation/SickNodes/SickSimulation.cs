@@ -10,6 +10,10 @@ namespace Sluice.Simulation.SickNodes;
 /// <summary>
 /// A run in which one node at a time is sick, and the cluster becomes healthy in between. The clients whose progress is checked wait for a
 /// response as long as Java's do, so the sick node must send them away. Impatient producers beside them leave requests behind.
+/// <para>Each healthy broker must report the sick node within 10 s. No other node may be blamed, demoted or fenced, and nothing may
+/// expire.</para>
+/// <para>Timeouts and sizes are the defaults, and no disk has the rules of Windows. Clients always reach the sick node, and a link always
+/// fails for all ports. A hung operation takes effect before it blocks its lane. Reads, and the opening of files, never hang.</para>
 /// </summary>
 internal sealed class SickSimulation
 {

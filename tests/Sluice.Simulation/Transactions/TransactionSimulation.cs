@@ -7,7 +7,16 @@ using Sluice.Stepped;
 
 namespace Sluice.Simulation.Transactions;
 
-/// <summary>A run with transactional clients, and one that deletes keys. Some faults aim at their coordinators.</summary>
+/// <summary>
+/// A run with transactional clients, and one that deletes keys. Some faults aim at their coordinators.
+/// <para>The clients avoid what Kafka's protocol can't make safe. With <c>transaction.version</c> 1, they get a new epoch whenever a
+/// request had no response, or the markers took long. They send EndTxn and OffsetFetch only to the newest coordinator. Their group has no
+/// members, so the coordinator rejects a commit only if its generation is made up.</para>
+/// <para>Compaction removes markers only on one node, and never in the internal topics. Abandoned transactions must end within a minute
+/// after the faults, but the exact time is not checked. Producer epochs are exhausted only because some transactional ids start with one of
+/// the last 30 epochs. If a log loses records before the checker has seen them, only the clients check the rest of that log
+/// (<c>LogsCheckedInPart</c>).</para>
+/// </summary>
 internal sealed class TransactionSimulation : WorkloadSimulation
 {
     private readonly ClusterTransactions _transactions;

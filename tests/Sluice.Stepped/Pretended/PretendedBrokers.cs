@@ -10,6 +10,8 @@ namespace Sluice.Stepped.Pretended;
 /// <summary>
 /// Hundreds of brokers without logs, in three zones, for real nodes and for simulated ones. Each has connections of its own, so the real
 /// nodes have the work of a large cluster. They share one image of the metadata and two lanes. One thread directs them.
+/// <para>They replicate nothing, catch up at once, and use no TLS. They send no audit entries or load reports, download no snapshots, and
+/// don't probe one another. While topics are created, a single metadata fetch serves them all.</para>
 /// </summary>
 internal sealed class PretendedBrokers : ILaneOwner, IDisposable
 {

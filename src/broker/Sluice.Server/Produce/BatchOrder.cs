@@ -13,6 +13,12 @@ namespace Sluice.Server.Produce;
 /// batch is refused.
 /// <para>Clients repeat batches in their order, also on a new connection. One that repeats a later batch has given the earlier ones up or
 /// has sent them to another leader, so that batch is written, and no producer is refused for ever.</para>
+/// <para>The loop only flags a batch. While the pool or a transaction's coordinator checks a request, its connection starts no other
+/// request.</para>
+/// <para>After a retriable error, librdkafka waits for its other requests and repeats all in order, whereas Java and Sluice's client repeat
+/// the oldest batch alone. After a final error, librdkafka and Java raise the epoch and number the rest from 0, except that Java lowers the
+/// later sequences in a transaction. Sluice's client repeats the next batch. For librdkafka, MESSAGE_TOO_LARGE is final. The other two
+/// split a batch of several records, and keep the sequences.</para>
 /// </summary>
 internal static class BatchOrder
 {

@@ -7,7 +7,19 @@ namespace Sluice.Storage.Journal;
 
 /// <summary>
 /// The header of a copy of some batches of a segment, which follow it in the journal file. The header has a checksum of its own, so that
-/// corruption among the batches leaves it known where they belong. <c>docs/internals/storage.md</c> has the layout.
+/// corruption among the batches leaves it known where they belong.
+/// A round is a sequence of entries, padded with zeros to a sector, or with <c>O_DIRECT</c> to 4 KiB. All numbers are big-endian:
+/// <code>
+/// 0  int64  generation                               40 int64 offset after the last batch
+/// 8  uint32 CRC-32C of the rest of the header        48 int64 ticket
+/// 12 uint32 CRC-32C of the batches                   56 int64 base offset of the segment
+/// 16 int32  length of the batches                    64 uuid  topic id
+/// 20 int32  their position in the segment            80 int8  1 if the folder was never flushed
+/// 24 int32  bytes of the file flushed before         81 uint8 length of the folder's name
+/// 28 int32  leader epoch, −1 if in the checkpoint    82       that name, and then whole batches
+/// 32 int64  start offset of that epoch
+/// </code>
+/// <c>FirstJournalFormat</c> describes and reads the files of releases 0.4.0 to 0.6.0.
 /// </summary>
 /// <param name="Address">The segment.</param>
 /// <param name="Position">Where the batches belong in the segment's log file.</param>

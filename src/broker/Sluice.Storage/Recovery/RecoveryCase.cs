@@ -1,6 +1,6 @@
 namespace Sluice.Storage.Recovery;
 
-/// <summary>The names of the rows of <see cref="RecoveryRules"/>, table by table. <c>docs/internals/storage.md</c> explains each.</summary>
+/// <summary>The names of the rows of <see cref="RecoveryRules"/>, table by table.</summary>
 internal enum RecoveryCase
 {
     EntryTorn, EntryRevoked, EntryOutdated, EntryOutOfReach, EntryAfterLoss, EntryCorrupt, EntryValid,

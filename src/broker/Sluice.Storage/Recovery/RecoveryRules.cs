@@ -26,6 +26,8 @@ internal static class RecoveryRules
     public enum Copy { Intact, Torn, Corrupt }
 
     // Where they belong. Changed: it is not the segment any more that they were written for. Lost: it is gone, or ends before them.
+    // A changed segment has a successor, another topic id, or another intact batch in the entry's place. A segment counts as lost for
+    // ending early only if the journal has lost no entry before this one.
     public enum Place { Revoked, Changed, OutOfReach, Lost, Reached }
 
     /// <summary>For each entry of the directory's journal, before any log is opened. The other tables judge what stays missing.</summary>
@@ -41,6 +43,8 @@ internal static class RecoveryRules
     ];
 
     // Shorter: than the inventory says, or missing. Orphaned: the log file is missing, and only indexes remember it.
+    // An active segment is also shorter if it has fewer bytes than at the clean shutdown, but claims the same end offset. The indexes of an
+    // orphan that is no loss are deleted.
     public enum LogFile { AsListed, Shorter, Orphaned }
     // What is known about the offsets of a segment. HalfDeleted: a crash may have interrupted retention there.
     public enum Offsets { Deleted, HalfDeleted, Flushed, Unflushed }
@@ -94,8 +98,11 @@ internal static class RecoveryRules
     ];
 
     // Sealed: it ends at the recovery point or before. Closed: it was active at a clean shutdown. Open: all others.
+    // After a crash, the open ones include an unlisted segment that ends at the recovery point of a log that flushes before it
+    // acknowledges. After a clean shutdown, they are those after the recovery point. A suspect segment gets its indexes from the repair.
     public enum Stage { Sealed, SealedAndSuspect, Closed, Open }
     // What indexes and last batch show. Unusable: an index or the end is bad, or it spans more than 2³¹ offsets.
+    // Reindexing splits a segment that spans so many.
     public enum Look { Unread, Intact, Unusable, PastRecoveryPoint, LacksSnapshot }
 
     /// <summary>For each segment, until one must be scanned.</summary>
