@@ -80,6 +80,29 @@ public sealed class CloudStoreTests : IDisposable
         Assert.Contains("uses https", Assert.Throws<IOException>(() => store.List("a/")).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(201, "", true)]
+    [InlineData(409, "BlobAlreadyExists", false)]
+    [InlineData(403, "AuthorizationFailure", null)]
+    public async Task Azure_is_asked_to_create_only_a_blob_that_does_not_exist(int status, string code, bool? isCreated)
+    {
+        using CloudStore store = Open(StoreKind.Azure, SluiceProgram.Patience);
+        Task<bool> creation = Task.Run(() => store.TryCreate("a", new MemoryStream([1])), CancellationToken.None);
+        Task<TcpClient> accepted = _server.AcceptTcpClientAsync(CancellationToken.None).AsTask();
+        Assert.Same(accepted, await Task.WhenAny(accepted, creation));
+        using TcpClient connection = await accepted;
+        using var request = new StreamReader(connection.GetStream());
+        List<string> headers = [];
+        while (await request.ReadLineAsync(CancellationToken.None) is { Length: > 0 } header) headers.Add(header);
+
+        string response = $"HTTP/1.1 {status} X\r\nConnection: close\r\nx-ms-error-code: {code}\r\nContent-Length: 0\r\n\r\n";
+        await request.BaseStream.WriteAsync(Encoding.ASCII.GetBytes(response), CancellationToken.None);
+
+        Assert.Contains("If-None-Match: *", headers);
+        if (isCreated is null) Assert.Equal(status, CloudFaults.FindStatus(await Assert.ThrowsAsync<IOException>(() => creation)));
+        else Assert.Equal(isCreated, await creation);
+    }
+
     private async Task RefuseAsync()
     {
         while (true)

@@ -189,6 +189,7 @@ public sealed class AddedPartitionTests
         Assert.Equal(state == "other protocol" ? -1 : 0, _shard.Fetch(ClassicCalls.Group, "orders", 2));
 
         _shard.Reload();
+        Assert.Equal(start, _shard.Fetch(ClassicCalls.Group, "orders", 1));
         _shard.Advance(0);
 
         Assert.Equal([-1, start, -1, -1], ListStored(ClassicCalls.Group));
@@ -274,6 +275,24 @@ public sealed class AddedPartitionTests
         _shard.Advance(0);
 
         Assert.Equal(batches, _shard.BatchCount - before);
+    }
+
+    [Fact]
+    public void A_coordinator_that_is_told_which_topics_were_deleted_also_notices_added_partitions()
+    {
+        _shard.SetTopic("bills", 1);
+        _shard.Commit("g", "orders", 0, 5);
+        _shard.Commit("g", "bills", 0, 5);
+        long changes = _shard.Shard.ClusterChange;
+        _shard.Cluster.SetTopic("orders", 3);
+        _shard.Cluster.DeleteTopic("bills");
+
+        _shard.Run(static (shard, decision) => shard.OnClusterChanged(["bills"], decision));
+        _shard.Advance(0);
+
+        Assert.Equal([5, -1, 0, -1], ListStored("g"));
+        Assert.True(_shard.Shard.Offsets.TryFind("g", out GroupOffsets? offsets));
+        Assert.Equal((false, changes + 1), (offsets.TryFind("bills", 0, out _), _shard.Shard.ClusterChange));
     }
 
     private void Grow(int partitions) => _shard.SetTopic("orders", partitions);

@@ -133,4 +133,16 @@ public sealed class IdleOffsetTests
 
         Assert.Equal(5, _shard.Fetch("g", "orders", 0));
     }
+
+    [Fact]
+    public void A_group_that_must_make_room_but_loses_no_offset_gets_no_warning()
+    {
+        _shard.Commit("g", "orders", 0, 5);
+        _shard.WriteInTransaction(producerId: 1, "g", "orders", 0, 9);
+        _shard.IsMemoryUsedUp = true;
+
+        _shard.Advance(8 * Day);
+
+        Assert.DoesNotContain(_shard.Notes, static note => note.Kind == NoteKind.OffsetsEvicted);
+    }
 }

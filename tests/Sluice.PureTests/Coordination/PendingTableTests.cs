@@ -23,4 +23,23 @@ public sealed class PendingTableTests
             table.Remove(origin);
         }
     }
+
+    [Fact]
+    public void A_table_that_keeps_only_its_first_records_gives_back_the_room_of_the_others()
+    {
+        var table = new PendingTable();
+        Fill(from: 0);
+
+        Assert.Equal((1, 1), table.KeepFirst(2));
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Fill(from: 2);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 50_000, long.MaxValue);
+
+        void Fill(long from)
+        {
+            for (long origin = from; origin < 2_000; origin++)
+                table.Add(new PendingRecord(origin, origin, DueMs: origin, Bytes: 100), id: 0);
+        }
+    }
 }

@@ -28,8 +28,8 @@ public sealed class ScheduleModelTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
+    [InlineData(3, Traits = ["Category", "Slow"])]
+    [InlineData(4, Traits = ["Category", "Slow"])]
     public void A_new_leader_finds_the_same_pending_records_after_any_copies_and_trims(ulong seed)
     {
         var random = new Prng(seed, "schedule");

@@ -147,6 +147,34 @@ public sealed class ScheduleStateTests
         Assert.Equal(isAccepted, produced.FindProblems(("due", limit, RequiresKeys: false), out _) is null);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void Copies_begin_when_the_log_has_a_megabyte_more_than_twice_the_pending_bytes(int excessBytes, bool isCopied)
+    {
+        Apply(At(NowMs + (9 * PeriodMs)));
+        _state.SkipStable(_state.RecordsEnd + 1, (int)((2 * _state.Pending.Bytes) + (1 << 20) + excessBytes - _state.AppliedBytes));
+        _trimming.OnApplied();
+
+        _trimming.RunRound(NowMs, flushedEnd: 0);
+
+        Assert.Equal(isCopied, _trimming.IsCopying);
+    }
+
+    [Fact]
+    public void A_scan_finds_a_copy_by_the_offset_of_its_original()
+    {
+        var scan = new ScheduleScan([], id: null);
+        byte[] mark = new byte[CopyMark.Size];
+        new CopyMark(Origin: 7, PreviousLocation: 8, NowMs).Write(mark);
+        using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = 9 });
+        builder.Append(NowMs, null, [], [new RecordHeader("sluice-schedule-copy", mark)]);
+
+        for (RecordReader record = Open(builder.Build(), out _); record.Read();) scan.Check(in record);
+
+        Assert.Equal([7], scan.Origins);
+    }
+
     private void Waste(int bytes)
     {
         for (int done = 0; done < bytes; done += 4096)

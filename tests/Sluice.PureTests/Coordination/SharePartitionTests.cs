@@ -72,6 +72,15 @@ public sealed class SharePartitionTests
     public void Acknowledgements_must_be_in_order_and_have_known_types(long first, long last, sbyte[] types) =>
         Assert.False(Acknowledgement.TryAdd([new(0, 5, AcknowledgementType.Accept)], first, last, types, mayRenew: false));
 
+    [Fact]
+    public void Of_the_records_that_the_log_loses_only_those_that_no_member_holds_count_as_missed()
+    {
+        Take(0, 1);
+
+        Assert.Equal([3, 0, 0, 1], ((long[])[5, 5, 4, 6]).Select(_partition.OnLogStart));
+        Assert.Equal(6, _partition.StartOffset);
+    }
+
     private IReadOnlyList<StateBatch> Take(long first, long last)
     {
         var fetch = new Acquisition("m", 1, isStrict: false, new Instant(0));

@@ -249,6 +249,17 @@ public sealed class TransactionShardTests
         Assert.Equal(1_110_000, _nowMs);
     }
 
+    [Fact]
+    public void A_user_with_too_many_ids_loses_none_that_it_has_used_within_the_hour()
+    {
+        Pass(3_600_000);
+        for (int i = 0; i < 250; i++) Init($"{i:D4}", "greedy");
+
+        Pass(1);
+
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, Init("more", "greedy").Error);
+    }
+
     private ProducerResult Init(string id = "x", string user = "alice", ProducerIdentity? claimed = null)
     {
         var request = new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 60_000 };

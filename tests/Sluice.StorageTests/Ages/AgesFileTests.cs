@@ -3,6 +3,7 @@ using Sluice.Storage.Ages;
 using Sluice.Storage.Corruption;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Remote;
 using Sluice.Tests.Storage.Logs;
 using Xunit;
 
@@ -128,6 +129,67 @@ public sealed class AgesFileTests : IDisposable
 
         Assert.Equal(ageMs, NowMs - SegmentAge.CountsFromMs(Log.State, endOffset: 1, NowMs - stampedMs, NowMs));
         Assert.Equal(fromArrival ? 1_000 : 0, NowMs - SegmentAge.HorizonTimeMs(Log.State, NowMs));
+    }
+
+    [Theory]
+    [InlineData("ages", 1_010, 10)]
+    [InlineData("ages of no log", 10, 10)]
+    [InlineData("nothing", RecordAge.UnknownMs, 0)]
+    public void Remote_records_have_an_unknown_age_only_if_no_ages_were_ever_stored(string written, long remoteMs, long localMs)
+    {
+        if (written != "nothing") File.Write(written == "ages" ? [Log] : []);
+
+        Restart(beforeOpening: () => new LocalStartFile(0, 1, []).Write(_fixture.Disk, _fixture.Path));
+
+        Assert.Equal((true, remoteMs, localMs), (Log.BeginsRemotely, Arrivals.AgeMs(1), Arrivals.AgeMs(2)));
+        Assert.Equal(written == "ages of no log" ? [2] : [1, 2], Arrivals.List(0).Select(static age => age.EndOffset));
+    }
+
+    [Fact]
+    public void A_log_of_one_record_keeps_its_age()
+    {
+        Log.TruncateTo(1, NowMs);
+        File.Write([Log]);
+
+        Restart();
+
+        Assert.Equal([new(1, 1_010)], Arrivals.List(0));
+    }
+
+    [Fact]
+    public void A_stored_age_beats_the_time_of_its_file_also_if_later_segments_have_none()
+    {
+        Arrivals.Restore([new(1, 70_000)], logEndOffset: 2);
+        File.Write([Log]);
+
+        Restart();
+
+        Assert.Equal([new(1, 70_000), new(2, 10)], Arrivals.List(0));
+    }
+
+    [Fact]
+    public void A_log_that_is_opened_long_after_the_start_has_aged_only_by_the_running_time()
+    {
+        File.Write([]);
+
+        Restart(beforeOpening: () =>
+        {
+            _fixture.Settings = _fixture.Settings with { RetentionMs = 50 };
+            File.Clock.Compare();
+            _time.AdvanceMs(100);
+        });
+
+        Assert.Equal([new(1, 1_110), new(2, 110)], Arrivals.List(0));
+    }
+
+    [Fact]
+    public void A_log_without_ages_takes_no_line()
+    {
+        Arrivals.Restore([], logEndOffset: 2);
+
+        File.Write([Log]);
+
+        Assert.Single(_fixture.ReadFile(Path), (byte)'\n');
     }
 
     public void Dispose() => _fixture.Dispose();

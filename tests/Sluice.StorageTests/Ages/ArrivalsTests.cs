@@ -113,6 +113,17 @@ public sealed class ArrivalsTests
         Assert.Equal((marks, 1), (_arrivals.List(0).Length, _arrivals.List(0)[0].EndOffset));
     }
 
+    /// <summary>The first two segments arrive 10 ms before the next 254.</summary>
+    [Theory]
+    [InlineData((11 * 256) - 1, new long[] { 1, 2, 3, 256, 257 })]
+    [InlineData(11 * 256, new long[] { 1, 256, 257 })]
+    public void A_mark_goes_only_if_its_neighbours_are_closer_than_a_256th_of_the_age_of_the_later_one(long ageMs, long[] ends)
+    {
+        for (int i = 0; i < 257; i++) Append(i, i + 1, thenMs: i switch { 1 => 10, 255 => ageMs, _ => 0 });
+
+        Assert.Equal(ends, _arrivals.List(0).Select(static age => age.EndOffset));
+    }
+
     private void Append(long baseOffset, long endOffset, long thenMs)
     {
         _arrivals.Note(baseOffset, endOffset, ageMs: 0, logStartOffset: 0);

@@ -1,7 +1,9 @@
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Corruption;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
+using Sluice.Tests.Storage.Disks;
 using Sluice.Tests.Storage.Logs;
 using Xunit;
 
@@ -155,5 +157,39 @@ public sealed class PartitionFilesTests
 
         Assert.Equal(isWritten, writes.Seen > 0);
         Assert.Equal(before, fixture.ReadFile(path));
+    }
+
+    [Fact]
+    public void Only_a_secret_is_closed_to_others_and_before_it_is_written()
+    {
+        List<(string Name, long Length)> closed = [];
+        IDisk disk = _disk.Replacing(nameof(IDisk.DenyOthers), arguments =>
+        {
+            DiskEntry file = _disk.Find((string)arguments[0]!)!.Value;
+            closed.Add((file.Name, file.Length));
+            return null;
+        });
+
+        AtomicFile.Write(disk, "/d/plain", [1]);
+        AtomicFile.WriteSecret(disk, "/d/secret", [1]);
+
+        Assert.Equal([("secret.tmp", 0)], closed);
+    }
+
+    [Fact]
+    public void A_topic_id_whose_flush_has_failed_is_durable_after_it_was_written_again()
+    {
+        var file = new PartitionMetadataFile(_disk, "/d/partition.metadata");
+        file.WriteUnsynced(LogFixture.TopicId);
+        _disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 1, new(DiskFailure.Io));
+        Assert.Throws<DiskException>(file.FlushAgain);
+
+        file.WriteAgain();
+        using (IDiskFile opened = _disk.Open(file.Path, DiskOpenMode.ReadWrite)) opened.Flush();
+        _disk.SyncDirectory("/");
+        _disk.SyncDirectory("/d");
+        _disk.Crash(CrashPolicies.LoseUnsynced);
+
+        Assert.Equal(LogFixture.TopicId, file.Read());
     }
 }

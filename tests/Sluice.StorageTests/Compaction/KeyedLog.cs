@@ -76,9 +76,9 @@ internal sealed class KeyedLog : IDisposable
         return CompactOnly(nowMs, limits, beforeReplace);
     }
 
-    public CompactionStep CompactOnly(long nowMs = Now, CompactionLimits? limits = null, Action? beforeReplace = null)
+    public CompactionStep CompactOnly(long nowMs = Now, CompactionLimits? limits = null, Action? beforeReplace = null, long aheadMs = 0)
     {
-        using LogCompaction? compaction = Log.BeginCompaction(limits ?? Roomy, nowMs, nowMs, keepsMarkers: false);
+        using LogCompaction? compaction = Log.BeginCompaction(limits ?? Roomy, nowMs, nowMs - aheadMs, keepsMarkers: false);
         if (compaction is null) return CompactionStep.Done;
         while (true)
         {

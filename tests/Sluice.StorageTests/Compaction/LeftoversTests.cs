@@ -103,6 +103,21 @@ public sealed class LeftoversTests : IDisposable
         Assert.Equal("1:b=1 2:c=1", CompactIfDue(Now + Day));
     }
 
+    [Fact]
+    public void A_horizon_is_set_by_the_wall_clock_but_does_not_end_because_that_is_ahead()
+    {
+        _log.Write("a=1", "a");
+        _log.Roll();
+        _log.CompactOnly(Now + 7, aheadMs: 7);
+        Assert.Equal(new Leftovers(2, TombstonesMs: Now + 7 + Day, Leftovers.Never, Day, false), _log.Log.State.Leftovers);
+
+        _log.Write("b=1");
+        _log.Roll();
+        _log.CompactOnly(Now + 7 + Day, aheadMs: 1);
+
+        Assert.Equal("1:a 2:b=1", _log.Records());
+    }
+
     private bool IsDue(long nowMs) =>
         _log.Log.MeasureDirtiness(nowMs, nowMs, keepsMarkers: false).IsDue(_log.Log.Settings.MinCleanableDirtyRatio);
 

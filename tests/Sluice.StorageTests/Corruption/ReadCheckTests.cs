@@ -105,6 +105,22 @@ public sealed class ReadCheckTests : IDisposable
         Assert.Equal(Run(0, 10), compacted[0].Sound.FindChecked(0));
     }
 
+    [Fact]
+    public void A_check_reads_through_the_source_that_its_caller_names()
+    {
+        using var replica = new TestReplica();
+        int sources = 0;
+
+        using var check = replica.Log.BeginCheck(0, lease =>
+        {
+            sources++;
+            return lease.File;
+        });
+        check!.Step(int.MaxValue);
+
+        Assert.NotEqual(0, sources);
+    }
+
     public void Dispose() => _replica.Dispose();
 
     private static SoundRun Run(int first, int end) => new(first * BatchBytes, end * BatchBytes, first, end);

@@ -148,7 +148,7 @@ public sealed class SegmentInventoryTests
 
         Assert.Equal(("2!3", 1), replica.ReadSavedBefore(DiskOperationKind.Open, replica.PathOf(3), () => replica.Log.TruncateTo(3, Now)));
 
-        Assert.Equal("0|1|", replica.ReadBatches());
+        Assert.Equal(("0|1|", 3), (replica.ReadBatches(), replica.State.IndexedEnd));
     }
 
     [Fact]
@@ -432,6 +432,60 @@ public sealed class SegmentInventoryTests
 
         string text = Encoding.ASCII.GetString(replica.Fixture.ReadFile(replica.InventoryPath));
         Assert.Equal(["to", "topic", "start", "segment"], text.TrimEnd().Split('\n').Select(static line => line.Split(' ')[1]));
+    }
+
+    [Fact]
+    public void A_clean_shutdown_lists_the_segments_that_it_has_flushed()
+    {
+        using var replica = new TestReplica(isListed: false);
+
+        replica.Log.Close(clean: true);
+
+        Assert.Equal("0 4", Listed(replica));
+    }
+
+    [Theory]
+    [InlineData("retention", "4", "1@0 2@2 3@4", 4, true)]
+    [InlineData("swap", "0", "1@0 2@2 3@4", 0, true)]
+    [InlineData("replay", "0", "1@0 2@2", 0, false)]
+    [InlineData("new start", "", "", 20, false)]
+    public void A_change_of_the_log_first_takes_out_all_that_it_makes_untrue_and_nothing_else(
+        string change, string listed, string epochs, long start, bool isClosed)
+    {
+        using var replica = new TestReplica(ThreeEpochs);
+        replica.State.Inventory.OnClosed();
+
+        if (change == "retention") replica.State.Inventory.ReleaseFirst(1);
+        if (change == "swap") replica.State.Inventory.ReleaseForSwap(1, 1);
+        if (change == "replay") TransactionReplay.Run(replica.State, 4);
+        if (change == "new start") replica.Log.TruncateFullyAndStartAt(20, Now);
+
+        InventoryFile file = replica.ReadInventory(isDurable: true);
+        Assert.Equal(
+            (listed, epochs, start, isClosed),
+            (Listed(replica, isDurable: true), TextOf(file.Epochs.Entries), file.StartOffset, file.Closed is not null));
+    }
+
+    [Fact]
+    public void A_log_that_begins_again_before_its_first_segment_notes_the_earlier_start()
+    {
+        using var replica = new TestReplica();
+        replica.Log.AdvanceLogStart(4);
+        replica.Log.DeleteOldSegments(Now);
+
+        replica.Log.TruncateFullyAndStartAt(2, Now);
+
+        Assert.Equal(2, replica.ReadInventory(isDurable: true).StartOffset);
+    }
+
+    [Fact]
+    public void A_truncation_within_the_first_batch_of_an_epoch_takes_that_epoch_out()
+    {
+        using var replica = new TestReplica("0@1 1-2@2");
+
+        replica.Log.TruncateTo(2, Now);
+
+        Assert.Equal("1@0", TextOf(replica.ReadInventory().Epochs.Entries));
     }
 
     private static NthOperationFault Full(DiskOperationKind kind) => new(kind, 1, new DiskFault(DiskFailure.Full), andAllLater: true);

@@ -190,10 +190,12 @@ public sealed class MemoryDiskCrashTests
         }
     }
 
-    [Fact]
-    public void A_crash_that_keeps_all_changes_leaves_what_was_read_before()
+    [Theory]
+    [InlineData(0, 15)]
+    [InlineData(15, 100, Traits = ["Category", "Slow"])]
+    public void A_crash_that_keeps_all_changes_leaves_what_was_read_before(ulong firstSeed, ulong endSeed)
     {
-        for (ulong seed = 0; seed < 100; seed++)
+        for (ulong seed = firstSeed; seed < endSeed; seed++)
         {
             var random = new Prng(seed);
             IDiskFile file = Durable($"/d/{seed}", "");
@@ -216,6 +218,18 @@ public sealed class MemoryDiskCrashTests
             file.Truncate(0); // or each later image would copy this file, too
             file.Flush();
         }
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1_000)]
+    public void Reserved_space_outlasts_a_crash_only_if_it_was_flushed(bool isFlushed, long usedBytes)
+    {
+        IDiskFile file = Durable("/d/f", "");
+        file.Allocate(0, 1_000);
+        if (isFlushed) file.Flush();
+
+        Assert.Equal(usedBytes, _disk.CrashImage(CrashPolicies.LoseUnsynced).UsedBytes);
     }
 
     private static string Read(MemoryDisk disk, string path)

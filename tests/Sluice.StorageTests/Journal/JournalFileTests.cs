@@ -146,4 +146,38 @@ public sealed class JournalFileTests : JournaledLog
 
         Assert.DoesNotContain(Watch(() => Log.RenameForDeletion(delayMs: 0)), static one => one.Kind == DiskOperationKind.Flush);
     }
+
+    [Fact]
+    public void A_round_that_only_overwrites_pads_with_zeros_and_takes_no_space()
+    {
+        string path = new JournalName(JournalFileKind.Entries, 42).PathIn(Fixture.Root);
+        Fixture.WriteFile(path, new byte[200_000]);
+        Disk.CapacityBytes = Disk.UsedBytes + (1 << 20);
+        Fixture.Directory.Space.Review(default);
+        Disk.CapacityBytes *= 2; // which the next measurement would show
+        using var file = new JournalFile(Fixture.Directory, Disk, generation: 42, length: 200_000);
+
+        file.Append(Enumerable.Repeat((byte)7, Block).ToArray(), 100);
+
+        Assert.Equal((100, 1 << 20), (Fixture.ReadFile(path).IndexOf((byte)0), Fixture.Directory.Space.BytesAboveReserve));
+    }
+
+    [Theory]
+    [InlineData("roll", false)]
+    [InlineData("roll in a new folder", true)]
+    [InlineData("new start", true)]
+    public void A_ticket_is_revoked_durably_unless_a_roll_in_a_flushed_folder_ends_it(string end, bool isRevoked)
+    {
+        if (end == "roll in a new folder")
+        {
+            BeginNewFolder();
+            Share("x");
+        }
+
+        ulong ticket = Log.State.Ticket!.Address.Ticket;
+        if (end == "new start") Log.TruncateFullyAndStartAt(9, Now);
+        else Log.Roll(Now);
+
+        Assert.Equal(isRevoked, CutPower().FileExists(new JournalName(JournalFileKind.Revocation, ticket).PathIn(Fixture.Root)));
+    }
 }

@@ -149,6 +149,7 @@ public sealed class JournalReplayTests : JournaledLog
             var replay = new JournalReplay(started.Directory);
             replay.Run();
             Assert.Equal([Fixture.Path], replay.AwaitedFolders);
+            Assert.Single(Journals(disk));
         }
 
         if (reason == "mount point") disk.DeleteDirectory(Fixture.Path);

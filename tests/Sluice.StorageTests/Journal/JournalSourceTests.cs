@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Sluice.Base;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Journal;
 using Sluice.Storage.Recovery;
@@ -81,6 +82,7 @@ public sealed class JournalSourceTests : IDisposable
     [InlineData(24, int.MaxValue - (128 << 10) + 1, "7", true)]
     [InlineData(24, -1, "7", true)]
     [InlineData(12, 43, "7", false)]
+    [InlineData(12, 0, "7", false)]
     [InlineData(4, 0, "7", true)]
     [InlineData(4, -9, "7", true)]
     [InlineData(4, 360, "7", true)]
@@ -109,6 +111,37 @@ public sealed class JournalSourceTests : IDisposable
             if (at != 0) BinaryPrimitives.WriteUInt32BigEndian(entry, Crc32C.Compute(entry.AsSpan(4, 28 + length)));
             return entry;
         }
+    }
+
+    [Theory]
+    [InlineData(IUncachedFile.BlockBytes - 1, false)]
+    [InlineData(IUncachedFile.BlockBytes, true)]
+    public void A_whole_block_of_zeros_before_the_first_entry_is_a_loss(int zeros, bool hasLost)
+    {
+        using JournalSource source = Open(JournalFileKind.Entries, [.. new byte[zeros], .. Entry("t-0", 0, flushedBytes: zeros + 1)]);
+
+        Assert.Equal((1, hasLost), (source.ReadEntries().Count, source.HasLostEntries));
+    }
+
+    [Fact]
+    public void Garbage_in_a_file_that_was_never_flushed_is_no_loss()
+    {
+        using JournalSource source = Open(JournalFileKind.Entries, [7, 7, 7]);
+
+        Assert.Equal((0, false), (source.ReadEntries().Count, source.HasLostEntries));
+    }
+
+    [Fact]
+    public void An_entry_of_the_longest_folder_name_is_found_and_the_part_that_is_cut_off_reads_as_zeros()
+    {
+        string folder = $"{new string('t', 249)}-99999";
+        using JournalSource source = Open(JournalFileKind.Entries, Entry(folder, 0)[..^5]);
+        byte[] batches = [.. Enumerable.Repeat((byte)7, 15)];
+
+        StoredEntry entry = Assert.Single(source.ReadEntries());
+
+        Assert.Equal((folder, false), (entry.Header.Address.Folder, entry.Read(batches)));
+        Assert.Equal(new byte[15], batches);
     }
 
     public void Dispose() => _fixture.Dispose();

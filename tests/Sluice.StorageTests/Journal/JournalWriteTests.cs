@@ -90,6 +90,23 @@ public sealed class JournalWriteTests : IDisposable
         Assert.Equal((stays, stays), (_journal.Recent.TryCopy(tail, copy), copy.SequenceEqual(appended)));
     }
 
+    [Theory]
+    [InlineData(false, new[] { 0, 0, 1, 1 })]
+    [InlineData(true, new[] { 0, 1, 2, 3 })]
+    public void A_round_flushes_more_than_the_data_only_if_the_file_has_grown_or_got_more_room(bool isOld, int[] dataFlushes)
+    {
+        IDisk disk = Stub.Of<IDisk>(
+            (call, _) => call switch { nameof(IDisk.Open) => _file, nameof(IDisk.SyncDirectory) => null, _ => isOld });
+        using var file = new JournalFile(_fixture.Directory, disk, generation: 42, isOld ? 1 << 20 : 0) { ReplayBytes = 1_000 };
+
+        foreach (int expected in dataFlushes)
+        {
+            file.Append(new byte[2 * IUncachedFile.BlockBytes], 100);
+            file.Flush();
+            Assert.Equal(expected, _file.DataFlushes);
+        }
+    }
+
     public void Dispose()
     {
         _file.Dispose();
@@ -149,6 +166,6 @@ public sealed class JournalWriteTests : IDisposable
 
         public void Truncate(long length) => throw new NotSupportedException();
 
-        public void Allocate(long position, long length) => throw new NotSupportedException();
+        public void Allocate(long position, long length) => Assert.False(IsClosed);
     }
 }

@@ -140,13 +140,4 @@ public abstract class JournaledLog : IDisposable
         Journal.Commit([tail]);
         tail.Complete(Log.State);
     }
-
-    private protected sealed class Watcher(Action<DiskOperation> onOperation) : IDiskFaults
-    {
-        public DiskFault Before(in DiskOperation operation)
-        {
-            onOperation(operation);
-            return default;
-        }
-    }
 }

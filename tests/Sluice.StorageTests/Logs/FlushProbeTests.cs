@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
 using Xunit;
@@ -26,6 +27,21 @@ public sealed class FlushProbeTests : IDiskFaults
 
         Assert.Equal(Enumerable.Repeat((0L, 4096L), 1 + rounds), _writes);
         Assert.Empty(disk.List("/data"));
+    }
+
+    [Fact]
+    public void Each_overwrite_changes_the_block_and_leaves_no_zeros_because_a_file_system_could_skip_it()
+    {
+        var disk = new MemoryDisk();
+        disk.CreateDirectory("/data");
+        List<MemoryDisk> images = [];
+        disk.Faults = new Watcher(
+            one => images.AddRange(one.Kind == DiskOperationKind.Flush ? [disk.CrashImage(CrashPolicies.KeepAll)] : []));
+
+        new FlushProbe(disk, "/data", _time).Run();
+
+        Assert.Equal(
+            Enumerable.Range(0, 22), images.Select(static image => (int)AtomicFile.Read(image, $"/data/{FlushProbe.FileName}")![^1]));
     }
 
     DiskFault IDiskFaults.Before(in DiskOperation operation)

@@ -147,6 +147,31 @@ public sealed class LogLoaderTests
     public void The_new_segment_is_durable_before_the_last_old_one_goes() =>
         Start("crashed 1, start 9", "0", static log => log.Changes).AssertOrder("SyncDirectory t-0", "Rename 0.log", "SyncDirectory t-0");
 
+    [Theory]
+    [InlineData("closed, start 1", 1)]
+    [InlineData("crashed 4, only, kafka, delete 0.*, start 1", 2)] // the files show it
+    public void A_log_start_is_durable_only_as_far_as_its_checkpoint_or_the_files_show_it(string steps, long durable) =>
+        Assert.Equal((durable, 1), Start(steps, Plain, static log =>
+        {
+            long atFirst = log.Log.DurableLogStart;
+            log.Log.AdvanceLogStart(3);
+            return (atFirst, log.Log.DurableLogStart);
+        }));
+
+    [Theory]
+    [InlineData("crashed 5", 4)]
+    [InlineData("crashed 4", 0)]
+    public void After_a_crash_the_last_snapshot_counts_as_flushed_only_if_a_record_behind_it_was(string steps, long baseOffset) =>
+        Assert.Equal(baseOffset, Start(steps, Plain, static log => log.State.FlushedSnapshot.BaseOffset));
+
+    [Fact]
+    public void A_listed_segment_that_ends_at_the_recovery_point_is_not_scanned() =>
+        Assert.Equal("4", Start("crashed 4", Plain, static log => log.Checked));
+
+    [Fact]
+    public void An_inventory_that_a_start_replaces_durably_has_all_flushed_segments() => Assert.Equal(
+        "0..2 2..4", Start("closed, unlist segment 2, tear inventory", Plain, static log => log.Listed("segment", afterPowerCut: true)));
+
     private static string Unflushed(LogState state) => string.Join(", ", new[]
     {
         state.IsFolderDurable ? null : "folder",

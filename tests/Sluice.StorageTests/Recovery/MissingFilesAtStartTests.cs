@@ -211,5 +211,12 @@ public sealed class MissingFilesAtStartTests
         Assert.Equal((count, gone), (discarded.Count, Abbreviate(string.Join(' ', discarded.GoneFiles))));
     }
 
+    [Theory]
+    [InlineData("closed, delete 2.log")]
+    [InlineData("closed, only, kafka, delete 2.log")]
+    public void The_aborted_transactions_of_a_lost_segment_stay_known(string steps) => Assert.Equal(
+        "1 1 0",
+        Start(steps, "0t1 1a1|2t1 3a1|4", static log => string.Join(' ', log.Segments.Select(static one => one.Aborted.Entries.Count))));
+
     private static string Indexes(StartedLog log) => $"{log.Files(".index")}|{log.Files(".timeindex")}|{log.Files(".txnindex")}";
 }

@@ -126,10 +126,43 @@ public sealed class FolderStoreTests : IDisposable
     {
         _disk.Faults = new NthOperationFault(Enum.Parse<DiskOperationKind>(step), 1, new(DiskFailure.Io));
 
-        var thrown = Assert.Throws<IOException>(() => _store.TryCreate("key", new MemoryStream([1])));
+        using FolderStore store = WithLinks();
+        var thrown = Assert.Throws<IOException>(() => store.TryCreate("key", new MemoryStream([1])));
 
         Assert.Equal((DiskFailure.Io, 0), (Assert.IsType<DiskException>(thrown.InnerException).Failure, _disk.List("/share").Count));
     }
+
+    [Fact]
+    public void An_object_that_was_created_survives_a_power_cut_and_needs_only_its_own_size()
+    {
+        using FolderStore store = WithLinks();
+        _disk.CapacityBytes = 3;
+
+        Assert.True(store.TryCreate("key", new MemoryStream([1, 2, 3])));
+        _disk.Crash(CrashPolicies.LoseUnsynced);
+
+        Assert.Equal([new RemoteEntry("key", 3)], _store.List(""));
+    }
+
+    [Fact]
+    public void Writes_share_their_buffer() => Assert.InRange(
+        Enumerable.Range(0, 20).Select(_ =>
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            Write();
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }).Order().ElementAt(10),
+        0,
+        200_000);
+
+    /// <summary>A disk in memory has no links, but a rename does the same for a key that is free.</summary>
+    private FolderStore WithLinks() => new(
+        _disk.Replacing(nameof(IDisk.Link), paths =>
+        {
+            _disk.Rename((string)paths[0]!, (string)paths[1]!);
+            return null;
+        }),
+        "/share");
 
     private void Write() => _store.Write("a/b/c", new MemoryStream([1, 2, 3]));
 }

@@ -70,6 +70,7 @@ public sealed class StoreHoldTests
     [Theory]
     [InlineData(0, true, 0)]
     [InlineData(0, false, 1)]
+    [InlineData(1, false, 0)]
     [InlineData(4, false, 0)]
     public void An_orphan_stays_unless_the_other_cluster_has_its_replacement(long logStart, bool isOtherCluster, int free)
     {
@@ -178,7 +179,7 @@ public sealed class StoreHoldTests
         log.Log.AdvanceLogStart(1);
         Assert.Equal((true, "seg seg held"), (log.Lead(1).Lead(1).Steps.HoldsBack, Kinds()));
         log.Steps.List();
-        Assert.False(log.Steps.HoldsBack);
+        Assert.Equal((false, false, false), (log.Steps.HoldsBack, log.Steps.CanDeleteLocal, log.Steps.HasMoreToCompare));
 
         log.Steps.Respect(StoreHold.None);
         Assert.Equal((false, "seg start"), (log.Lead(1).Steps.HoldsBack, Kinds()));
@@ -208,6 +209,88 @@ public sealed class StoreHoldTests
         Assert.Equal((2, expiredOffset), (log.Log.LogStartOffset, log.Steps.Hold.Expired.Offset));
     }
 
+    /// <summary>The other cluster keeps records for 20 ms, and this one has expired the first two.</summary>
+    [Theory]
+    [InlineData(40, 0, 0)]
+    [InlineData(40, 1, 2)]
+    [InlineData(0, 3, 3)]
+    public void A_young_segment_ends_what_has_expired_unless_a_trim_has_skipped_it(long firstTimestampMs, long trimmedTo, long freeEnd)
+    {
+        var hold = new StoreHold([new(20, -1, Fork)], Run) { Expired = (2, 20) };
+        var listing = new RemoteListing([.. Entries(firstTimestampMs), new($"{new StartMark(trimmedTo, new(0, 0))}", 1)], before: null);
+
+        Assert.Equal(freeEnd, hold.FindFreeEnd(listing, NowMs));
+    }
+
+    [Fact]
+    public void An_orphan_that_ends_at_a_log_start_of_all_clusters_is_free()
+    {
+        SegmentName orphan = Name(0) with { Attempt = 1 };
+        var listing = new RemoteListing([new(orphan + ObjectNames.Segment, 1), new($"{new StartMark(1, new(0, 0))}", 1)], before: null);
+        var chain = new RemoteChain(listing, new Lineage([new(0, 0)], 1, 4), logVersion: 0);
+
+        Assert.Equal([orphan], new StoreHold([TopicNeed.Everything], Run).FindFreeOrphans(chain, NowMs));
+    }
+
+    [Theory]
+    [InlineData(0, 3, 2)]
+    [InlineData(-1, 0, 0)]
+    public void Own_uploads_are_remembered_under_a_limit_of_bytes_until_they_are_deleted_or_the_hold_ends(
+        long retentionBytes, int uploads, int left)
+    {
+        using var store = new MemoryStore();
+        using var log = new TieredLog(store);
+        var hold = new StoreHold([new(-1, retentionBytes, Fork)], Run);
+        Remembered(hold);
+
+        log.Append("1|1|1|1").Lead(1);
+        Assert.Equal(uploads, Remembered(hold));
+
+        log.Log.AdvanceLogStart(1);
+        log.Lead(1);
+        Assert.Equal((left, 0, 0), (Remembered(hold), Remembered(StoreHold.None), Remembered(hold)));
+
+        int Remembered(StoreHold respected)
+        {
+            log.Steps.Respect(respected);
+            return log.Steps.Hold.OwnUploads.Count;
+        }
+    }
+
+    [Fact]
+    public void A_log_start_is_marked_once_for_each_leader_and_again_if_it_is_lost_but_not_during_a_hold()
+    {
+        using var store = new MemoryStore();
+        using var log = new TieredLog(store);
+        List<string> marks = [];
+        store.Faults = (method, key) =>
+        {
+            if (method == nameof(store.Write) && key.EndsWith(ObjectNames.Start, StringComparison.Ordinal)) marks.Add(key);
+            return StoreFault.None;
+        };
+        log.Append("1|1").Lead(1).Append("|1").Log.AdvanceLogStart(1);
+
+        log.Lead(1);
+        store.Delete(Assert.Single(marks));
+        log.Append("|1").Lead(1).Append("|2").Lead(2);
+        log.Steps.Respect(new StoreHold([TopicNeed.Everything], Run));
+        log.Append("|3").Log.AdvanceLogStart(2);
+        log.Lead(3);
+
+        Assert.Equal(
+            [(1, 1), (1, 1), (1, 2)],
+            marks.Select(static key => StartMark.Parse(Path.GetFileName(key))!.Value)
+                .Select(static one => (one.Offset, one.Author.LeaderEpoch)));
+    }
+
+    [Fact]
+    public void Only_the_names_of_presence_marks_are_taken_from_a_listing()
+    {
+        var mark = new PresenceMark(1, 2, Run);
+
+        Assert.Equal([new(mark, 9)], PresenceMarks.Parse([new("other", 5), new($"{mark}", 9)]).ToArray());
+    }
+
     /// <summary>Only the first segment is from before the fork.</summary>
     private static SegmentName Name(int offset) => new()
     {
@@ -215,7 +298,8 @@ public sealed class StoreHoldTests
         RecordBytes = 100, TotalBytes = 101, Attempt = 0,
     };
 
-    private static IEnumerable<RemoteEntry> Entries() => Enumerable.Range(0, 4).Select(Name)
+    private static IEnumerable<RemoteEntry> Entries(long firstTimestampMs = 0) => Enumerable.Range(0, 4)
+        .Select(offset => Name(offset) with { LargestTimestampMs = offset == 0 ? firstTimestampMs : 0 })
         .SelectMany(static name => (RemoteEntry[])[new(name + ObjectNames.Segment, name.TotalBytes), new(name + ObjectNames.Done, 2)]);
 
     private static string Free(StoreHold hold, params StartMark[] marks)

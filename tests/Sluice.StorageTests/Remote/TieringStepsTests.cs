@@ -1,12 +1,16 @@
 using Sluice.Base;
 using Sluice.Base.Buffers;
+using Sluice.Storage.Ages;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Corruption;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Epochs;
+using Sluice.Storage.Journal;
+using Sluice.Storage.Logs;
 using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 using Sluice.Tests.Storage.Crashes;
+using Sluice.Tests.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Remote;
@@ -215,11 +219,7 @@ public sealed class TieringStepsTests : IDisposable
     {
         TieredLog leader = Replica("1|12|3|").Lead(3).DeleteLocal();
         using var log = new TieredLog(_store, keepsInventories: keepsInventories);
-        log.Append(isRestart ? "1|1" : "1|12|3|");
-        var flush = log.Log.BeginFlush(long.MaxValue)!;
-        flush.Run();
-        log.Log.CompleteFlush(flush);
-        log.Log.ListSegments();
+        Flush(log.Append(isRestart ? "1|1" : "1|12|3|")).Log.ListSegments();
         log.Directory.Checkpoint();
         var cuts = new PowerCuts(log.Disk);
         log.Disk.Faults = cuts;
@@ -409,6 +409,84 @@ public sealed class TieringStepsTests : IDisposable
         Assert.Equal(1, setBack.Log.LocalStartOffset);
         _store.Delete(_store.Objects.Keys.Single(key => message.Contains(key, StringComparison.Ordinal)));
         Assert.Equal((3, "0-1 1-2 2-3"), (setBack.Lead(2).DeleteLocal().Log.LocalStartOffset, Stored));
+    }
+
+    [Fact]
+    public void When_tiering_is_switched_off_the_log_start_leaves_the_store_after_the_last_segment()
+    {
+        TieredLog log = Replica("1|1|1").Lead(1);
+        log.Log.AdvanceLogStart(1);
+        log.Lead(1).Log.Settings = log.Log.Settings with { CopiesToRemote = false, DeletesRemote = true };
+
+        log.Steps.List();
+        log.Steps.DeleteRemote(new ObjectAuthor(1, 100), static () => true);
+        Assert.EndsWith(ObjectNames.Start, Assert.Single(_store.Objects.Keys), StringComparison.Ordinal);
+
+        log.Lead(1);
+        Assert.Empty(_store.Objects);
+    }
+
+    [Fact]
+    public void Remote_segments_expire_one_by_one_by_their_timestamps()
+    {
+        TieredLog log = Replica("").Append("1|1|1", stepMs: 1_000).Lead(1).DeleteLocal();
+        log.Log.Settings = log.Log.Settings with { RetentionMs = 1_500 };
+
+        log.Log.DeleteOldSegments(TieredLog.NowMs + 2_000);
+
+        Assert.Equal((1, (1, 1_500)), (log.Log.LogStartOffset, log.Log.Remote!.Expired));
+    }
+
+    [Fact]
+    public void An_active_segment_that_local_retention_wants_gone_is_sealed_with_flushed_indexes()
+    {
+        TieredLog log = Flush(Replica("11"));
+
+        log.Log.DeleteOldSegments(TieredLog.NowMs);
+
+        Assert.Equal((2, 2), (log.Log.State.Segments.Active.BaseOffset, log.Log.State.IndexedEnd));
+    }
+
+    [Fact]
+    public void A_replica_that_begins_again_behind_the_store_first_voids_its_journal_and_its_inventory()
+    {
+        using var replica = new TieredLog(_store, keepsInventories: true);
+        PartitionLog log = replica.Log;
+        FlushJournal journal = log.Directory.StartJournal();
+        log.Settings = log.Settings with { FlushBeforeAck = true };
+        Flush(replica.Append("2|2")).Log.ListSegments();
+        LogTail tail = LogTail.Of(replica.Append("2").Log.State)!.Value;
+        Assert.True(journal.TryAdmit(tail));
+        journal.Commit([tail]);
+        replica.Disk.SyncAll();
+        MemoryDisk? image = null;
+        replica.Disk.Faults = new Watcher(one => image ??= one.Path.Contains(LocalStartFile.Name, StringComparison.Ordinal)
+            ? replica.Disk.CrashImage(CrashPolicies.LoseUnsynced)
+            : null);
+
+        Restart(replica, Replica("11|11|").Lead(1).DeleteLocal());
+
+        var inventory = InventoryFile.Read(image!, log.Path, image!.List(log.Path), log.Directory.InventoryId!);
+        Assert.Equal((0, 0), (inventory.Segments.Count, inventory.Epochs.EndOffset));
+        Assert.Contains(JournalName.List(image, CrashDirectory.Root), static file => file.Name.Kind == JournalFileKind.Revocation);
+    }
+
+    [Fact]
+    public void A_replica_that_begins_again_behind_the_store_keeps_no_old_snapshot_and_no_old_ages()
+    {
+        PartitionLog log = Restart(Replica("1|1"), Replica("11|11|").Lead(1).DeleteLocal()).Log;
+
+        Assert.Equal([new(4, RecordAge.UnknownMs)], log.State.Arrivals.List(0));
+        Assert.True(log.State.Arrivals.IsCut);
+        Assert.False(log.Directory.Disk.FileExists(SegmentFiles.Path(log.Path, 1, SegmentFiles.ProducerSnapshot)));
+    }
+
+    private static TieredLog Flush(TieredLog log)
+    {
+        FlushWork flush = log.Log.BeginFlush(long.MaxValue)!;
+        flush.Run();
+        log.Log.CompleteFlush(flush);
+        return log;
     }
 
     private static TieredLog Restart(TieredLog follower, TieredLog leader)

@@ -104,6 +104,17 @@ public sealed class MoveQueueTests
         Assert.StartsWith("Moves wait for broker 4, which is drained.", _queue.Obstacle, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_move_may_change_the_number_of_replicas()
+    {
+        _harness.Assign("t", [1]);
+        _queue.Reset([new ReplicaMove(new(new("t", 0), [1], Small), [1, 2])]);
+
+        Advance();
+
+        Assert.Equal((1, false), (Reassigning, _queue.HasSkipped));
+    }
+
     private void Plan(int[] senders, int[] receivers, long bytes = Large)
     {
         _harness.Assign("t", [.. senders.Select(static sender => new[] { sender })]);

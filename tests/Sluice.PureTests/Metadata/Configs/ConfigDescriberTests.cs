@@ -1,4 +1,5 @@
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Messages;
 using Xunit;
@@ -93,6 +94,44 @@ public sealed class ConfigDescriberTests
         Assert.Equal(value[..^4], first);
         Assert.Same(first, Topic(layers, name).Value);
     }
+
+    [Fact]
+    public void The_default_of_a_cluster_shows_a_password_as_sensitive_and_a_minimum_as_somebody_has_set_it()
+    {
+        BrokerConfigLayers layers = Layers([("", "min.insync.replicas", "3"), ("", "ssl.keystore.password", "secret")]);
+
+        Assert.Equal(
+            [("3", ConfigSource.DynamicDefaultBroker, false, false), (null, ConfigSource.DynamicDefaultBroker, false, true)],
+            ConfigDescriber.ClusterDefault(layers, null).Select(static one => (one.Value, one.Source, one.IsReadOnly, one.IsSensitive)));
+    }
+
+    [Fact]
+    public void Of_the_internal_settings_of_a_group_only_those_of_Sluice_are_shown_and_only_on_request()
+    {
+        HashSet<string> names =
+            [.. SettingCatalog.Instance.All(SettingScope.Group).Where(static one => one.IsInternal).Select(static one => one.Name)];
+
+        Assert.DoesNotContain(ConfigDescriber.Group("g", Layers([]), null), one => names.Contains(one.Name));
+        Assert.Equal(
+            names.Where(static name => name.StartsWith("sluice.", StringComparison.Ordinal)),
+            ConfigDescriber.Group("g", Layers([]), names).Select(static one => one.Name));
+    }
+
+    [Theory]
+    [InlineData("t", false)]
+    [InlineData("__consumer_offsets", true)]
+    public void Only_the_node_decides_whether_an_internal_topic_is_flushed_before_acknowledgements(string topic, bool isOn)
+    {
+        BrokerConfigLayers layers = Layers([("topic", FlushSetting.OfTopic, "false")], (FlushSetting.OfNode, "true"));
+        var config = new TopicOrGroupConfig(SettingScope.Topic, layers.Configs.Of(ConfigResource.Topic("t")), layers);
+
+        Assert.Equal(isOn, FlushSetting.IsOn(topic, config));
+    }
+
+    [Fact]
+    public void The_file_of_a_cluster_that_began_small_states_no_factor_and_no_minimum() => Assert.Equal(
+        new StatedReplication(0, 0, FixedReplication.Provisional),
+        StatedReplication.Read(Layers([], (ReplicationGrowth.EnableSetting, "true"), ("default.replication.factor", "1"))));
 
     private static ConfigEntry Topic(BrokerConfigLayers layers, string name) =>
         Assert.Single(ConfigDescriber.Topic("t", layers, new HashSet<string> { name }));

@@ -35,10 +35,12 @@ public sealed class BrokerTests
     }
 
     [Fact]
-    public void Invented_nodes_cannot_fill_the_memory()
+    public void Invented_nodes_can_neither_fill_the_memory_nor_keep_the_own_broker_out()
     {
         ControllerHarness harness = new ControllerHarness().WithBrokers(2000);
         Assert.Equal(ErrorCode.InvalidRequest, Register(harness, request => request.BrokerId = 2001));
+        var own = harness.Controller.Brokers.RegisterOwn(harness.Registration(2001), 4, harness.NextOffset, harness.Now);
+        Assert.Equal(ErrorCode.None, (ErrorCode)harness.Do(own).ErrorCode);
 
         harness = new ControllerHarness().WithBrokers(1);
         Assert.Equal(ErrorCode.InvalidRequest, Register(harness, request => request.Rack = new string('x', 40_000)));
@@ -89,18 +91,6 @@ public sealed class BrokerTests
 
         Assert.Equal(ErrorCode.None, (ErrorCode)response.ErrorCode);
         Assert.True(harness.Image.Cluster.Broker(1)!.Fenced);
-    }
-
-    [Fact]
-    public void The_own_broker_registers_although_peers_have_invented_as_many_brokers_as_they_can()
-    {
-        ControllerHarness harness = new ControllerHarness().WithBrokers(2000);
-        BrokerRegistrationRequest request = harness.Registration(2001);
-
-        BrokerRegistrationResponse response =
-            harness.Do(harness.Controller.Brokers.RegisterOwn(request, 4, harness.NextOffset, harness.Now));
-
-        Assert.Equal(ErrorCode.None, (ErrorCode)response.ErrorCode);
     }
 
     [Fact]

@@ -231,6 +231,27 @@ public sealed class HandoverTests
         Assert.Equal((AuditActions.TopicElectLeader, "t", ("t-0", "1", "2")), (audited.Action, audited.Resource, audited.Changes.Single()));
     }
 
+    [Fact]
+    public void An_election_stays_wanted_if_a_replica_other_than_the_preferred_one_fails()
+    {
+        Reassign([2, 3, 1]);
+        Propose(State with { Isr = [1, 2, 3] }, isDrained: false);
+        _harness.Append(_harness.Controller.Topics.ElectPreferredLeaders());
+        _harness.Heartbeat(3, fence: true);
+
+        Propose(State, isDrained: true);
+
+        Assert.Equal((2, false), (State.Leader, State.IsHandingOver));
+    }
+
+    [Fact]
+    public void A_response_without_handovers_waits_for_nothing()
+    {
+        var handovers = new AwaitedHandovers();
+
+        Assert.Equal((true, false), (handovers.TryComplete(_harness.Image.Topics, _harness.Now), handovers.NeedsAnotherLook));
+    }
+
     private void Plan(string move)
     {
         TopicDecisions topics = _harness.Controller.Topics;

@@ -482,6 +482,48 @@ public sealed class ReplicationGrowthTests
                 .SelectMany(static entry => entry.Synonyms));
     }
 
+    [Fact]
+    public void An_internal_topic_that_has_grown_is_excluded_when_somebody_takes_it_back_to_its_first_factor()
+    {
+        Start(2);
+        _harness.Assign(Offsets, [1, 2]);
+        Pass(1);
+        Join(3);
+        Pass(16);
+        CatchUp(Offsets);
+
+        Reassign(Offsets, 1, 2);
+        Pass(1);
+
+        Assert.Equal([Offsets], _harness.Controller.View.Layers.List(ReplicationGrowth.ExcludeSetting));
+    }
+
+    [Fact]
+    public void A_partition_without_a_leader_does_not_grow()
+    {
+        Start(1);
+        _harness.Create(Offsets);
+        Join(2, 3, 4);
+        _harness.Heartbeat(1, fence: true);
+
+        Pass(16);
+
+        Assert.Equal(1, FactorOf(Offsets));
+    }
+
+    [Fact]
+    public void A_chosen_minimum_does_not_count_against_the_records_that_a_request_may_have()
+    {
+        Start(3);
+        int partitions = ControllerView.MaxRecordsPerOperation - 1;
+        var topic = new CreateTopicsRequestTopic { Name = "t", NumPartitions = partitions, ReplicationFactor = 1 };
+
+        var result = _harness.Controller.Topics.Create(new() { Topics = [topic] }, _harness.Random);
+
+        Assert.Equal(0, result.Response.Topics[0].ErrorCode);
+        Assert.Contains(result.Records, static record => record.Message is ConfigRecord { ResourceName: "t", Value: ChosenMinimum.One });
+    }
+
     private static Dictionary<string, string> Parse(string file) => file.Split(' ', StringSplitOptions.RemoveEmptyEntries)
         .Select(static line => line.Split('=')).ToDictionary(static parts => parts[0], static parts => parts[1]);
 

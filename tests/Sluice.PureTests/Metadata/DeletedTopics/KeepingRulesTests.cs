@@ -1,3 +1,4 @@
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.DeletedTopics;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
@@ -54,6 +55,14 @@ public sealed class KeepingRulesTests
         KeptTopic kept = Delete(cluster)!;
 
         Assert.Equal(purged, KeepingRules.FindExpired(cluster.Image.KeptTopics, periodMs => kept.DeletedAtMs + periodMs + lateMs).Count);
+
+        var delta = new MetadataDelta(cluster.Image);
+        var controller = new Controller(cluster.View.Settings, cluster.Image);
+        foreach (var record in controller.KeptTopics.Review(default, periodMs => kept.DeletedAtMs + periodMs + lateMs))
+            delta.Replay(record.Message);
+
+        Assert.Equal(purged == 0, delta.Build(Provenance.None).KeptTopics.Find(Id) is not null);
+        if (purged > 0) Assert.False(delta.IsEmpty);
     }
 
     private static KeptTopic? Delete(KeepingCluster cluster)

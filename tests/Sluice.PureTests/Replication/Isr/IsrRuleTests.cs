@@ -272,6 +272,33 @@ public sealed class IsrRuleTests
         Assert.False(leader.NeedsReserveOfFollower);
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(99)]
+    public void No_successors_are_proposed_if_all_followers_have_the_records_or_none_has(long fetched)
+    {
+        PartitionLeader leader = Lead([1, 2, 3]);
+        Fetch(leader, 2, fetched, atMs: 0);
+        Fetch(leader, 3, fetched, atMs: 0);
+
+        Assert.Null(leader.TryProposeSuccessors(100));
+    }
+
+    [Theory]
+    [InlineData(IsrProposalResult.Retry, true)]
+    [InlineData(IsrProposalResult.Unchanged, false)]
+    internal void An_offer_of_the_leadership_stands_until_it_is_refused_or_the_metadata_changes(IsrProposalResult result, bool stands)
+    {
+        PartitionLeader leader = Lead([1, 2]);
+        Fetch(leader, 2, 100, atMs: 0);
+
+        leader.OnProposalResolved(leader.TryOfferHandover(100)!, result);
+        Assert.Equal(stands, leader.HasOfferedHandover);
+
+        leader.Update(new PartitionAssignment(5, 10, [1, 2, 3], [1, 2], false), At(0));
+        Assert.False(leader.HasOfferedHandover);
+    }
+
     private static Instant At(int ms) => new Instant(0).PlusMs(ms);
 
     private static PartitionAssignment Assignment(int[] isr, bool isRecovering = false) => new(5, 9, [1, 2, 3], isr, isRecovering);
