@@ -29,16 +29,16 @@ public sealed class ExhaustedRecordTests
     }
 
     [Theory]
-    [InlineData(Available, 2, true, true, false, 4)]
-    [InlineData(Available, 1, true, true, false, 0)]
-    [InlineData(Available, 2, false, true, false, 0)]
-    [InlineData(Available, 2, true, false, false, 0)]
-    [InlineData(Available, 2, true, true, true, 0)]
-    [InlineData(DeliveryState.Acknowledged, 2, true, true, false, 0)]
-    internal void A_new_leader_keeps_exhausted_records_only_under_a_limit_that_somebody_has_set(
-        DeliveryState state, short deliveries, bool keeps, bool isChosen, bool hasDeadLetters, long letters)
+    [InlineData("Available", 2, true, true, false, 4)]
+    [InlineData("Available", 1, true, true, false, 0)]
+    [InlineData("Available", 2, false, true, false, 0)]
+    [InlineData("Available", 2, true, false, false, 0)]
+    [InlineData("Available", 2, true, true, true, 0)]
+    [InlineData("Acknowledged", 2, true, true, false, 0)]
+    public void A_new_leader_keeps_exhausted_records_only_under_a_limit_that_somebody_has_set(
+        string state, short deliveries, bool keeps, bool isChosen, bool hasDeadLetters, long letters)
     {
-        var batch = new StateBatch(1, 4, state, deliveries);
+        var batch = new StateBatch(1, 4, Enum.Parse<DeliveryState>(state), deliveries);
 
         SharePartition partition =
             Load(Keeping with { KeepsExhausted = keeps, HasChosenLimit = isChosen, HasDeadLetters = hasDeadLetters }, batch);
@@ -48,18 +48,18 @@ public sealed class ExhaustedRecordTests
     }
 
     [Theory]
-    [InlineData(Available, Available, 2, 0, 4)]
-    [InlineData(Available, Available, 2, 1, 0)] // somebody has reset the group
-    [InlineData(Available, Available, 3, 0, 0)]
-    [InlineData(Available, DeliveryState.Acknowledged, 2, 0, 0)]
-    [InlineData(Archiving, Available, 2, 0, 0)]
-    internal void A_leader_that_reads_the_state_again_goes_on_keeping_the_records_that_are_unchanged(
-        DeliveryState before, DeliveryState after, short deliveries, int stateEpoch, long letters)
+    [InlineData("Available", "Available", 2, 0, 4)]
+    [InlineData("Available", "Available", 2, 1, 0)] // somebody has reset the group
+    [InlineData("Available", "Available", 3, 0, 0)]
+    [InlineData("Available", "Acknowledged", 2, 0, 0)]
+    [InlineData("Archiving", "Available", 2, 0, 0)]
+    public void A_leader_that_reads_the_state_again_goes_on_keeping_the_records_that_are_unchanged(
+        string before, string after, short deliveries, int stateEpoch, long letters)
     {
-        var batch = new StateBatch(1, 4, after, deliveries);
+        var batch = new StateBatch(1, 4, Enum.Parse<DeliveryState>(after), deliveries);
         var partition = new SharePartition(new ShareState(stateEpoch, 0, 0, -1, [batch]), Keeping);
 
-        partition.InheritLetters(Load(Chosen, new StateBatch(1, 4, before, 2)));
+        partition.InheritLetters(Load(Chosen, new StateBatch(1, 4, Enum.Parse<DeliveryState>(before), 2)));
 
         Assert.Equal(letters, partition.CountLetters(onlyPostponed: false).Count);
         Assert.Equal([batch], Stored(partition));

@@ -28,8 +28,6 @@ public sealed class ScheduleModelTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3, Traits = ["Category", "Slow"])]
-    [InlineData(4, Traits = ["Category", "Slow"])]
     public void A_new_leader_finds_the_same_pending_records_after_any_copies_and_trims(ulong seed)
     {
         var random = new Prng(seed, "schedule");
@@ -45,6 +43,13 @@ public sealed class ScheduleModelTests
 
         Assert.True(_copies > 0 && _drops > 0 && _start > _end / 2, $"{_copies} copies, {_drops} drops, trimmed to {_start} of {_end}");
     }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void A_new_leader_finds_the_same_pending_records_with_further_seeds(ulong seed) =>
+        A_new_leader_finds_the_same_pending_records_after_any_copies_and_trims(seed);
 
     [Fact]
     public void The_table_lists_records_by_due_time_and_origin_while_it_grows_and_shrinks()

@@ -223,12 +223,15 @@ public sealed class TransactionShardTests
         Assert.Equal(ErrorCode.None, End(producer).Error);
     }
 
-    [Fact]
-    public void A_new_coordinator_aborts_a_transaction_at_the_first_check_after_its_own_timeout()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30_000)]
+    [InlineData(69_999)]
+    public void A_new_coordinator_aborts_a_transaction_at_the_first_check_after_its_own_timeout(int passedMs)
     {
         Pass(1_000_000);
         Begin();
-        Pass(30_000);
+        Pass(passedMs);
         Load();
 
         Assert.Equal(1_070_000, Shard.Timers.NextDue.Milliseconds);

@@ -190,9 +190,13 @@ public sealed class MemoryDiskCrashTests
         }
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void A_crash_that_keeps_all_changes_leaves_what_was_read_with_further_seeds() =>
+        A_crash_that_keeps_all_changes_leaves_what_was_read_before(15, 100);
+
     [Theory]
     [InlineData(0, 15)]
-    [InlineData(15, 100, Traits = ["Category", "Slow"])]
     public void A_crash_that_keeps_all_changes_leaves_what_was_read_before(ulong firstSeed, ulong endSeed)
     {
         for (ulong seed = firstSeed; seed < endSeed; seed++)

@@ -159,6 +159,22 @@ public sealed class JournalReplayStepTests : JournaledLog
         Assert.Equal(isWarned, LogDirectory.MayNeedJournal(CutPower(), Fixture.Root, $"{Fixture.Root}/{folder}"));
     }
 
+    [Fact]
+    public void Entries_wait_for_a_segment_that_is_a_broken_link()
+    {
+        MemoryDisk disk = CutPower();
+
+        // A real disk follows only the links of the files whose details are wanted.
+        using var started = new LogFixture(disk: disk.Replacing(nameof(IDisk.ListBriefly), arguments => disk.List(Fixture.Path)
+            .Select(file => file with { IsBrokenLink = IsSegment(file) && ((Predicate<string>)arguments[1]!)(file.Name) }).ToList()));
+        var replay = new JournalReplay(started.Directory);
+        replay.Run();
+
+        Assert.Equal((0, Fixture.Path), (replay.ReplayedBytes, Assert.Single(replay.AwaitedFolders)));
+
+        bool IsSegment(DiskEntry file) => file.Name == Path.GetFileName(SegmentPath);
+    }
+
     private static List<DiskOperation> Replay(LogFixture started) => Watch(started.Memory, new JournalReplay(started.Directory).Run);
 
     /// <summary>Only the journal is left of the records x and y, and of their folder.</summary>

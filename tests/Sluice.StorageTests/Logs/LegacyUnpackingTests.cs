@@ -50,14 +50,14 @@ public sealed class LegacyUnpackingTests
     }
 
     [Theory]
-    [InlineData(CompressionType.Lz4, 6, 0)]
-    [InlineData(CompressionType.Lz4, 20, 1)]
-    [InlineData(CompressionType.Gzip, 20, 1)]
-    [InlineData(CompressionType.Snappy, 20, 1)]
-    internal void A_value_that_is_too_short_or_cut_off_is_malformed(CompressionType codec, int valueBytes, int missingBytes)
+    [InlineData("Lz4", 6, 0)]
+    [InlineData("Lz4", 20, 1)]
+    [InlineData("Gzip", 20, 1)]
+    [InlineData("Snappy", 20, 1)]
+    public void A_value_that_is_too_short_or_cut_off_is_malformed(string codec, int valueBytes, int missingBytes)
     {
         using var scratch = new BoundedBuffer(1000);
-        byte[] message = LegacyMessages.Message(0, 3, (int)codec, 0, new byte[valueBytes]);
+        byte[] message = LegacyMessages.Message(0, 3, (int)Enum.Parse<CompressionType>(codec), 0, new byte[valueBytes]);
 
         Assert.Equal(CodecStatus.Malformed, new LegacyMessage(message.AsSpan(..^missingBytes)).Unpack(scratch, out _));
     }

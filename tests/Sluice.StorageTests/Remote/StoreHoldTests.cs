@@ -270,7 +270,7 @@ public sealed class StoreHoldTests
         };
         log.Append("1|1").Lead(1).Append("|1").Log.AdvanceLogStart(1);
 
-        log.Lead(1);
+        log.LeadOneRound(1);
         store.Delete(Assert.Single(marks));
         log.Append("|1").Lead(1).Append("|2").Lead(2);
         log.Steps.Respect(new StoreHold([TopicNeed.Everything], Run));
@@ -289,6 +289,14 @@ public sealed class StoreHoldTests
         var mark = new PresenceMark(1, 2, Run);
 
         Assert.Equal([new(mark, 9)], PresenceMarks.Parse([new("other", 5), new($"{mark}", 9)]).ToArray());
+    }
+
+    [Fact]
+    public void A_mark_that_is_listed_as_empty_costs_no_request()
+    {
+        using var store = new MemoryStore { Faults = static (_, _) => StoreFault.Unconfirmed };
+
+        Assert.True(new PresenceMarks(store, "brokers/").ReadAll("mark", listedBytes: 0).IsEmpty);
     }
 
     /// <summary>Only the first segment is from before the fork.</summary>

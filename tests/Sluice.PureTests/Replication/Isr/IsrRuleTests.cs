@@ -285,15 +285,15 @@ public sealed class IsrRuleTests
     }
 
     [Theory]
-    [InlineData(IsrProposalResult.Retry, true)]
-    [InlineData(IsrProposalResult.Unchanged, false)]
-    internal void An_offer_of_the_leadership_stands_until_it_is_refused_or_the_metadata_changes(IsrProposalResult result, bool stands)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_offer_of_the_leadership_stands_until_it_is_refused_or_the_metadata_changes(bool isRefused)
     {
         PartitionLeader leader = Lead([1, 2]);
         Fetch(leader, 2, 100, atMs: 0);
 
-        leader.OnProposalResolved(leader.TryOfferHandover(100)!, result);
-        Assert.Equal(stands, leader.HasOfferedHandover);
+        leader.OnProposalResolved(leader.TryOfferHandover(100)!, isRefused ? IsrProposalResult.Unchanged : IsrProposalResult.Retry);
+        Assert.Equal(!isRefused, leader.HasOfferedHandover);
 
         leader.Update(new PartitionAssignment(5, 10, [1, 2, 3], [1, 2], false), At(0));
         Assert.False(leader.HasOfferedHandover);
