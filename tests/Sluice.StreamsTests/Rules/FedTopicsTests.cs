@@ -14,6 +14,7 @@ public sealed class FedTopicsTests
     {
         ["none"] = input => input.ForEach((_, _) => { }),
         ["direct"] = input => input.GroupByKey().Count("counts"),
+        ["elsewhere"] = input => input.GroupByKey().Count("counts"), // of another topic
         ["renamed"] = input => input.GroupByKey().Count("totals"),
         ["relayed"] = input => input.Repartition("relay").GroupByKey().Count("counts"),
         ["rerouted"] = input => input.Repartition("other").GroupByKey().Count("counts"),
@@ -38,6 +39,7 @@ public sealed class FedTopicsTests
     [InlineData("direct none direct? direct", "")]
     [InlineData("direct none renamed", "")]
     [InlineData("direct renamed direct", "counts")]
+    [InlineData("direct elsewhere direct", "counts")]
     [InlineData("none direct", "")]
     [InlineData("direct relayed direct", "")]
     [InlineData("relayed direct relayed", "")]
@@ -81,11 +83,43 @@ public sealed class FedTopicsTests
         Assert.Equal(expected, new FedTopics(CreateContext(version), _offset).ClosesGap);
     }
 
+    [Theory]
+    [InlineData(1, "", "SLU5329 The state of app in \"counts\" lacks records of in-0,")]
+    [InlineData(1, "counts", "^$")]
+    [InlineData(0, "", "^$")]
+    public async Task A_task_starts_with_a_gap_only_if_the_store_is_empty_or_may_be_incomplete(int entries, string accepted, string error)
+    {
+        PlayedTask first = new(), without = new(AppVersions.Versions["copy"]), again = new();
+        without.Consumer.Committed[without.Input] = (await first.PassAsync(1))[0];
+        again.Consumer.Committed[again.Input] = (await without.PassAsync(2))[0];
+        again.Context.Options.IncompleteStores.Add(accepted);
+
+        Exception? failure = await Record.ExceptionAsync(() => again.PrepareAsync(restoredUpTo: entries));
+
+        Assert.Matches(error, failure?.Message ?? "");
+    }
+
+    [Fact]
+    public async Task An_idle_task_commits_once_to_remember_an_input_that_the_topology_has_lost()
+    {
+        TopicPartitionOffset[] offsets = await new PlayedTask(AppVersions.Versions["both"]).PassAsync(1);
+        foreach (bool isFirstStart in (bool[])[true, false])
+        {
+            var task = new PlayedTask(AppVersions.Versions["count"]);
+            foreach (TopicPartitionOffset offset in offsets) task.Consumer.Committed[offset.TopicPartition] = offset;
+
+            TaskRun run = await task.StartAsync();
+
+            Assert.Equal(isFirstStart, run.NeedsCommit);
+            offsets = run.GetOffsets();
+        }
+    }
+
     private static StreamsContext CreateContext(string version)
     {
         ServiceProvider services = new ServiceCollection().BuildServiceProvider();
         var builder = new StreamsBuilder("app", SerdeRegistry.Default, services);
-        Versions[version](builder.From<string, string>("in"));
+        Versions[version](builder.From<string, string>(version == "elsewhere" ? "other" : "in"));
         return new StreamsContext(builder.Build(), new(), null!, null!, services, TimeProvider.System, NullLogger.Instance);
     }
 

@@ -13,7 +13,7 @@ internal class PlayedConsumer<T> : IConsumer<T, T>
 
     public IReadOnlySet<TopicPartition> Assignment => _resumed;
 
-    public ConsumerGroupMetadata Group { get; set; } = new("app", "member", 0);
+    public ConsumerGroupMetadata Group { get; set; } = new("app", "member", 0, InstanceId: "instance");
 
     public Task<IReadOnlyDictionary<TopicPartition, TopicPartitionOffset>> GetCommittedAsync(
         IEnumerable<TopicPartition>? partitions, CancellationToken cancellationToken) =>

@@ -6,8 +6,8 @@ using Sluice.Tests.Client.Consuming.Groups;
 namespace Sluice.StreamsTests.Rules;
 
 /// <summary>
-/// Serves the topic <c>in</c> to a real client. A partition is a text with a character for each offset: a letter is a record, a capital
-/// one is aborted, and <c>.</c> was removed by compaction.
+/// Serves topics, at first only <c>in</c>, to a real client. A partition is a text with a character for each offset: a letter is a
+/// record, a capital one is aborted, and <c>.</c> was removed by compaction.
 /// </summary>
 internal sealed class PlayedLeader : IAsyncDisposable
 {
@@ -15,7 +15,8 @@ internal sealed class PlayedLeader : IAsyncDisposable
 
     public PlayedLeader(params string[] logs)
     {
-        (Logs, Broker) = (logs, new(("in", logs.Length), ("out", 1)));
+        SetTopic("in", logs);
+        SetTopic("out", [""]);
         Broker.Limit(ApiKey.DescribeTopicPartitions, -1);
         Broker.On<FetchRequest>(ApiKey.Fetch, Fetch);
         Broker.On<ListOffsetsRequest>(ApiKey.ListOffsets, request =>
@@ -28,14 +29,22 @@ internal sealed class PlayedLeader : IAsyncDisposable
         Client = new KafkaClient(new ClientConfig { BootstrapServers = "broker:1", RetryBackoffMs = 1 }, new() { Dial = Broker.DialAsync });
     }
 
-    public string[] Logs { get; }
+    public OrderedDictionary<string, string[]> Topics { get; } = [];
 
-    public FakeBroker Broker { get; }
+    public string[] Logs => Topics["in"];
+
+    public FakeBroker Broker { get; } = new();
 
     public KafkaClient Client { get; }
 
     /// <summary>Fetches from this offset on are refused.</summary>
     public long RefusedFrom { get; set; } = long.MaxValue;
+
+    public void SetTopic(string name, string[] logs)
+    {
+        Topics[name] = logs;
+        Broker.Topics = [.. Topics.Select(topic => (topic.Key, topic.Value.Length))];
+    }
 
     public ValueTask DisposeAsync() => Client.DisposeAsync();
 
@@ -44,17 +53,21 @@ internal sealed class PlayedLeader : IAsyncDisposable
 
     private FetchResponse Fetch(FetchRequest request)
     {
-        List<FetchResponsePartition> partitions = [.. request.Topics.SelectMany(topic => topic.Partitions).Select(Fetch)];
-        if (request.IsolationLevel == 0) partitions.ForEach(fetched => fetched.AbortedTransactions = null);
-        return new() { Responses = [new() { Topic = "in", Partitions = partitions }] };
+        FetchResponse response = new() { Responses = [] };
+        foreach (var topic in request.Topics)
+        {
+            var partitions = topic.Partitions.ConvertAll(asked => Fetch(Topics[topic.Topic][asked.Partition], asked));
+            if (request.IsolationLevel == 0) partitions.ForEach(fetched => fetched.AbortedTransactions = null);
+            response.Responses.Add(new() { Topic = topic.Topic, Partitions = partitions });
+        }
+        return response;
     }
 
     /// <summary>Returns at most one record.</summary>
-    private FetchResponsePartition Fetch(FetchRequestPartition asked)
+    private FetchResponsePartition Fetch(string log, FetchRequestPartition asked)
     {
         if (asked.FetchOffset >= RefusedFrom)
             return new() { PartitionIndex = asked.Partition, ErrorCode = (short)ErrorCode.TopicAuthorizationFailed };
-        string log = Logs[asked.Partition];
         FetchResponsePartition fetched =
             new() { PartitionIndex = asked.Partition, HighWatermark = log.Length, LastStableOffset = log.Length, Records = [] };
         string rest = log[(int)asked.FetchOffset..].TrimStart('.');

@@ -28,14 +28,16 @@ internal sealed class PlayedTask : TimeProvider, ILogger
         Context.Watermarks.Advance([], 0, isAwaited: false, default);
         var chosen = topology.Subtopologies.Single(part => part.Sources.Any(source => source.IsRepartition) == readsRepartition);
         Owner = new StreamTask(Context, Consumer, new StateFolder("app", this, this) { Heap = Heap }, chosen, 0);
-        Input = Context.FindInputs(Owner.Part, 0)[0];
+        Inputs = Context.FindInputs(Owner.Part, 0);
     }
 
     public StreamsContext Context { get; }
 
     public StreamTask Owner { get; }
 
-    public TopicPartition Input { get; }
+    public TopicPartition[] Inputs { get; }
+
+    public TopicPartition Input => Inputs[0];
 
     public PlayedConsumer<Bytes> Consumer { get; } = new();
 
@@ -56,7 +58,7 @@ internal sealed class PlayedTask : TimeProvider, ILogger
 
     public List<string> Said { get; } = [];
 
-    public Task<TaskStart> PrepareAsync(long restoredUpTo = 0) => TaskStart.PrepareAsync(Context, Consumer, Owner, [Input], async () =>
+    public Task<TaskStart> PrepareAsync(long restoredUpTo = 0) => TaskStart.PrepareAsync(Context, Consumer, Owner, Inputs, async () =>
     {
         await Owner.State.OpenAsync(default);
         ConsumeResult<byte[], byte[]>[] records = restoredUpTo > 0 ? [new() { Key = [0], Value = new byte[8] }] : [];
@@ -64,6 +66,17 @@ internal sealed class PlayedTask : TimeProvider, ILogger
     }, default);
 
     public async Task<TaskRun> StartAsync(long restoredUpTo = 0) => new(Context, Consumer, Owner, await PrepareAsync(restoredUpTo));
+
+    /// <summary>Starts the task, lets it pass markers up to an offset in all its inputs, and returns what it commits.</summary>
+    public async Task<TopicPartitionOffset[]> PassAsync(long offset, long restoredUpTo = 0)
+    {
+        TaskRun run = await StartAsync(restoredUpTo);
+        Consumer.Position = offset;
+        while (!run.IsAtEnd) await run.WorkAsync(default);
+        TopicPartitionOffset[] offsets = run.GetOffsets();
+        run.OnCommitted();
+        return offsets;
+    }
 
     public void Add(TaskRun run, string keys)
     {

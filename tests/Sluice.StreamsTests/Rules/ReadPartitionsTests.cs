@@ -76,6 +76,31 @@ public sealed class ReadPartitionsTests
     }
 
     [Fact]
+    public async Task An_idle_task_commits_at_its_start_if_its_offset_does_not_name_a_partition_that_was_read()
+    {
+        var task = new PlayedTask();
+        task.Consumer.Committed[task.Input] = new("in", 0, 0);
+        task.Context.ReadPartitions.Add([new("in", 1, 1)]);
+
+        Assert.True((await task.StartAsync()).NeedsCommit);
+    }
+
+    [Theory]
+    [InlineData(0, "     ")]
+    [InlineData(1, "abcd bcde cdef adef abef abcf")]
+    public async Task The_first_commit_that_reads_topics_names_them_and_each_offset_has_only_its_own_marks(int position, string named)
+    {
+        var task = new PlayedTask(streams =>
+            Counted.Select(topic => streams.From<string, string>(topic)).Aggregate((all, next) => all.Merge(next)).ToTable("rows"));
+
+        TopicPartitionOffset[] offsets = await task.PassAsync(position);
+
+        Assert.Equal(named, string.Join(' ', offsets.Select(offset =>
+            string.Concat(Counted.Where(topic => TaskMarks.Find(offset.Metadata, $"/read/{topic}") >= 0)))));
+        Assert.All(task.Inputs, input => Assert.Equal(position > 0, task.Context.ReadPartitions.Contains(input)));
+    }
+
+    [Fact]
     public async Task A_task_before_a_repartition_does_not_start_again_if_its_offset_has_gone_meanwhile()
     {
         var task = new PlayedTask(streams => streams.From<string, string>("in").GroupBy("by-value", value => value).Count("counts"));

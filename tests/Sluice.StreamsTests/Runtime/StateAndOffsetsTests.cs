@@ -7,6 +7,7 @@ namespace Sluice.StreamsTests.Runtime;
 public sealed class StateAndOffsetsTests : ShopFixture
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_merged_input_whose_offsets_are_gone_stops_the_start_until_it_has_offsets_again()
     {
         await Kafka.Admin.CreateTopicAsync("other", 2, cancellationToken: Token);
@@ -90,24 +91,27 @@ public sealed class StateAndOffsetsTests : ShopFixture
 
         Assert.Matches("SLU5324.*--topic other", await FailAsync(CountOther));
         Assert.Equal("1 2", await ReadOutputAsync<long>());
-
-        static void CountOther(StreamsBuilder streams) => streams.From<string, string>("other").GroupByKey().Count("counts").To("out");
     }
 
-    [Fact]
-    public async Task An_input_that_returns_after_its_offsets_have_expired_stops_the_start()
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_input_that_returns_after_its_offsets_have_expired_stops_the_start(bool wasReplaced)
     {
+        Action<StreamsBuilder> withOther = wasReplaced ? CountOther : CountBoth;
         await Kafka.Admin.CreateTopicAsync("other", 2, cancellationToken: Token);
         await SendAsync([new("in", A, "x"), new("other", A, "x")]);
-        await RunAsync(CountBoth);
+        await RunAsync(withOther);
         await SendAsync([new("in", A, "x"), new("in", D, "x")]);
         await RunAsync(Count);
         await DeleteOffsetsAsync("other", 0, 1);
 
-        Assert.Matches("SLU5324.*--topic other", await FailAsync(CountBoth));
+        Assert.Matches("SLU5324.*--topic other", await FailAsync(withOther));
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_renamed_step_stops_the_start_until_its_old_store_is_retired()
     {
         await SendAsync(A, "x");
@@ -163,6 +167,7 @@ public sealed class StateAndOffsetsTests : ShopFixture
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_step_that_returns_after_it_has_missed_records_stops_the_start_until_the_gap_is_accepted(bool isRepartitioned)
@@ -249,6 +254,8 @@ public sealed class StateAndOffsetsTests : ShopFixture
     private static Action<StreamsBuilder> CountValues(bool isRepartitioned, string name = "counts") => isRepartitioned
         ? streams => streams.From<string, string>("in").GroupBy("by-value", value => value).Count(name).To("out")
         : CountAs(name);
+
+    private static void CountOther(StreamsBuilder streams) => streams.From<string, string>("other").GroupByKey().Count("counts").To("out");
 
     private static void CountBoth(StreamsBuilder streams) =>
         streams.From<string, string>("in").Merge(streams.From<string, string>("other")).GroupByKey().Count("counts").To("out");

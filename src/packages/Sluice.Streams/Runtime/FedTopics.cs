@@ -11,18 +11,21 @@ namespace Sluice.Streams.Runtime;
 /// <remarks>
 /// The input's offset has a mark <c>/fed/TOPIC/TOPIC_ID</c> for each of them, so a topic that is created again has no past.
 /// A mark is 0, and becomes 1 when the offset moves in a version that doesn't feed the topic.
-/// The marks <c>/input/TOPIC/TOPIC_ID</c> name the other inputs that have ever fed state. The offsets of a removed input can expire, and
-/// without its mark, the input would look new when it returns.
+/// The offsets of a removed input or repartition topic can expire, and the topic would look new when it returns. So a topic whose records
+/// have gone into state adds the mark <c>/input/TOPIC/TOPIC_ID</c>, with the value 2, to its own offset. All other offsets of the group
+/// copy such marks, also those of later versions, and keep them for good.
 /// </remarks>
 internal sealed class FedTopics
 {
     private const long Complete = 0;
     private const long HasGap = 1;
+    private const long WasRead = 2;
 
     private readonly StreamsContext _context;
     private readonly TopicPartitionOffset _start;
     private readonly Dictionary<int, long> _committed;
     private readonly int[] _fedNow;
+    private readonly int _inputId;
 
     public FedTopics(StreamsContext context, TopicPartitionOffset start)
     {
@@ -30,14 +33,22 @@ internal sealed class FedTopics
         IEnumerable<string> changelogs = ListSteps().SelectMany(static step => step.Stores, (_, store) => store.ChangelogTopic(context.Id));
         IEnumerable<string> repartitions = from topic in context.Topology.RepartitionTopics where Reaches(topic.Upstream) select topic.Name;
         _fedNow = [.. changelogs.Concat(repartitions).Select(FindMarkId)];
+        _inputId = FindInputId(start.Topic, context.TopicIds.GetValueOrDefault(start.Topic));
     }
 
     /// <summary>True if the committed offset names a gap that the next commit forgets.</summary>
     public bool ClosesGap => Array.Exists(_fedNow, id => _committed.GetValueOrDefault(id) == HasGap);
 
+    /// <summary>True if the committed offset has yet to copy the mark of a topic that has fed state.</summary>
+    public bool LacksInputMarks => !_context.ReadPartitions.ListInputMarks().All(_committed.ContainsKey);
+
     /// <summary>True if an offset says that some version of the topology has put records of the topic into its state.</summary>
     public static bool HasFedState(TopicDescription input, IEnumerable<TopicPartitionOffset> offsets) =>
-        offsets.Any(offset => TaskMarks.ReadFed(offset.Metadata).ContainsKey(FindInputId(input.Name, input.Id)));
+        offsets.SelectMany(ReadInputMarks).Contains(FindInputId(input.Name, input.Id));
+
+    /// <summary>Returns the ids of the marks with which an offset names topics that have fed state.</summary>
+    public static IEnumerable<int> ReadInputMarks(TopicPartitionOffset offset) =>
+        from mark in TaskMarks.ReadFed(offset.Metadata) where mark.Value == WasRead select mark.Key;
 
     /// <summary>Call this when the task's state is restored. An empty store may begin anywhere, as that of a new step does.</summary>
     public void ThrowIfStateHasGap(TaskState state)
@@ -59,15 +70,15 @@ internal sealed class FedTopics
     public void WriteMarks(TaskMarks marks, long offset)
     {
         bool haveRecordsPassed = offset != _start.Offset.Value;
-        IEnumerable<int> inputs =
-            from topic in _context.Topology.InputTopics
-            where topic != _start.Topic && _context.ReadPartitions.ContainsAnyNear(new(topic, _start.Partition))
-            select FindInputId(topic, _context.TopicIds.GetValueOrDefault(topic));
+        IEnumerable<int> inputs = _context.ReadPartitions.ListInputMarks();
+        if (offset > 0 && _context.ReadPartitions.FeedsState(_start.Topic)) inputs = inputs.Union([_inputId]);
         marks.Fed =
         [
             .. _fedNow.Select(static id => (id, Complete)),
-            .. from mark in _committed where !_fedNow.Contains(mark.Key) select (mark.Key, haveRecordsPassed ? HasGap : mark.Value),
-            .. inputs.Except(_committed.Keys).Select(static id => (id, Complete)),
+            .. from mark in _committed
+               where mark.Value != WasRead && !_fedNow.Contains(mark.Key)
+               select (mark.Key, haveRecordsPassed ? HasGap : mark.Value),
+            .. inputs.Select(static id => (id, WasRead)),
         ];
     }
 

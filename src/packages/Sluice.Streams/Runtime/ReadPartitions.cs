@@ -20,6 +20,7 @@ internal sealed class ReadPartitions(Topology topology)
 
     private readonly string[] _ring = [.. topology.FindStateSources().Order(StringComparer.Ordinal)];
     private readonly Dictionary<(string Topic, int Block), long> _bits = [];
+    private readonly HashSet<int> _inputMarks = [];
     private readonly Lock _lock = new(); // Tasks start in the background.
     private volatile int _version;
 
@@ -34,14 +35,20 @@ internal sealed class ReadPartitions(Topology topology)
 
     public bool Contains(TopicPartition partition) => (GetBits(partition.Topic, partition.Partition) & FindBit(partition.Partition)) != 0;
 
-    /// <summary>True if the partition, or another among the same 63, was read.</summary>
-    public bool ContainsAnyNear(TopicPartition partition) => GetBits(partition.Topic, partition.Partition) != 0;
+    public bool FeedsState(string topic) => Array.BinarySearch(_ring, topic, StringComparer.Ordinal) >= 0;
+
+    /// <summary>Returns the marks of <see cref="FedTopics"/> for all topics that have fed state, also in earlier versions.</summary>
+    public int[] ListInputMarks()
+    {
+        lock (_lock) return [.. _inputMarks];
+    }
 
     /// <param name="committed">Offsets whose commit is confirmed.</param>
     public void Add(IEnumerable<TopicPartitionOffset> committed)
     {
         foreach (TopicPartitionOffset offset in committed)
         {
+            lock (_lock) _inputMarks.UnionWith(FedTopics.ReadInputMarks(offset));
             if (offset.Offset.Value <= 0 || !FeedsState(offset.Topic)) continue;
             lock (_lock)
             {
@@ -81,8 +88,6 @@ internal sealed class ReadPartitions(Topology topology)
 
     private static long ReadBits(TopicPartitionOffset offset, string topic) =>
         Math.Max(0, TaskMarks.Find(offset.Metadata, NameMark(topic)));
-
-    private bool FeedsState(string topic) => Array.BinarySearch(_ring, topic, StringComparer.Ordinal) >= 0;
 
     private long GetBits(string topic, int partition)
     {

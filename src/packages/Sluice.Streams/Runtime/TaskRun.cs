@@ -34,7 +34,9 @@ internal sealed class TaskRun
         Watermarks = new TaskWatermarks(context, this, _core, start);
 
         // Even an idle task must commit that it has accepted a gap, because the next deploy no longer has the option.
-        _hasWorked = !start.IsCommitted || Array.Exists(Feeds, static feed => feed.FedTopics.ClosesGap);
+        // It must also copy the marks of other inputs, whose offsets may expire.
+        bool hasOldMarks = Array.Exists(Feeds, static feed => feed.FedTopics.ClosesGap || feed.FedTopics.LacksInputMarks);
+        _hasWorked = !start.IsCommitted || hasOldMarks;
         _offsets = start.Offsets;
         CheckReadMarks();
     }

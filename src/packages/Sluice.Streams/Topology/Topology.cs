@@ -55,8 +55,8 @@ internal sealed class Topology
     }
 
     /// <summary>Returns the inputs and repartition topics whose records reach a store or a join with one.</summary>
-    public HashSet<string> FindStateSources() => AddUpstream(
-        from part in Subtopologies where part.Stores.Count > 0 from source in part.Sources where source.IsKeyed select source.Name);
+    public HashSet<string> FindStateSources() =>
+        AddUpstream(from part in Subtopologies from source in part.Sources where source.IsKeyed select source.Name);
 
     /// <summary>Returns the numbers of partitions of all input and repartition topics.</summary>
     /// <param name="existing">The number for each of <see cref="InputTopics"/>, and for the repartition topics that exist.</param>
