@@ -238,6 +238,19 @@ public sealed class ResultHeaderTests
     }
 
     [Fact]
+    public async Task An_event_of_another_type_fails_instead_of_being_misread_but_its_tombstone_passes()
+    {
+        var driver = new TopologyDriver(streams => streams.From<string, Invoice>("orders").To("out"));
+        driver.Add(new("orders", [1], null, 0) { Headers = [new("event-type", "Refund")] });
+        Add(driver, """{"total":1}""", new Header("event-type", "Refund"));
+
+        await driver.RunAsync();
+
+        Assert.Null(Assert.Single(driver["out"]).Value);
+        Assert.Contains("Refund", driver.Core.Failure!.Exception.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Headers_that_are_not_those_of_an_event_cost_no_allocation()
     {
         const int Records = 2000;

@@ -1,5 +1,6 @@
 using Sluice.Streams;
 using Sluice.Streams.Tasks;
+using Sluice.StreamsTests.Watermarks;
 using Xunit;
 
 namespace Sluice.StreamsTests.Operators;
@@ -100,6 +101,74 @@ public sealed class JoinTests
         Assert.Equal(results, driver.Text("out"));
         Assert.Equal([0, 1, 2, 3, 4], driver["out"].Select(record => record.Time));
     }
+
+    /// <summary>Partners are at most 10 ms apart, and the grace is 5 ms. A record of another key has brought the time to 100.</summary>
+    [Theory]
+    [InlineData("left", 84, true, "a+")]
+    [InlineData("left", 85, false, "")]
+    [InlineData("right", 85, true, "")] // A partner at 75 has expired.
+    [InlineData("right", 86, false, "")]
+    public async Task A_record_is_late_if_its_window_is_closed_or_a_partner_may_have_expired(
+        string newest, long time, bool isLate, string results)
+    {
+        var driver = new TopologyDriver(streams => streams.From<string, string>("left")
+            .LeftJoin("join", streams.From<string, string>("right"), TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(5))
+            .Select(pair => $"{pair.Left}+{pair.Right}").To("out"));
+        await driver.PipeAsync(newest, "z", "z", 100);
+
+        await driver.PipeAsync("left", "a", "a", time);
+
+        Assert.Equal((isLate, results), (driver.Drops is [{ Reason: DropReason.Late }], driver.Text("out")));
+    }
+
+    [Fact]
+    public async Task A_change_of_either_table_is_joined_with_the_row_of_the_other()
+    {
+        var driver = new TopologyDriver(streams =>
+            Show(streams.Table<string, string>("left").Join(streams.Table<string, string>("right"))));
+
+        await driver.PipeAsync("left", "key", "a", time: 2);
+        await driver.PipeAsync("right", "key", "x", time: 1);
+        await driver.PipeAsync("left", "key", "b", time: 3);
+        await driver.PipeAsync("right", "key", (string?)null, time: 4);
+
+        Assert.Equal("a+x b+x deleted", driver.Text("out"));
+        Assert.Equal([2, 3, 4], driver["out"].Select(record => record.Time));
+    }
+
+    [Fact]
+    public async Task Two_views_of_a_view_give_one_result_for_each_change_and_a_tombstone_only_while_one_side_has_the_key()
+    {
+        var driver = new TopologyDriver(streams =>
+        {
+            KTable<string, string> all = streams.Table<string, string>("in").Select(word => word.ToUpperInvariant());
+            Show(all.Select(word => word.Length > 1 ? word : null).Join(all));
+        });
+
+        foreach ((int time, string? word) in new[] { "a", null, "bb" }.Index()) await driver.PipeAsync("in", "key", word, time);
+
+        Assert.Equal("deleted BB+BB", driver.Text("out"));
+        Assert.Equal([0, 2], driver["out"].Select(record => record.Time));
+    }
+
+    [Theory]
+    [InlineData(9, 1)]
+    [InlineData(10, 0)]
+    public async Task A_window_can_be_looked_up_until_it_expires(long streamTime, long found)
+    {
+        var first = new Windowed<string>("a", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddMilliseconds(10));
+        var driver = new TopologyDriver(streams => streams.From<string, string>("questions").SelectKey(_ => first)
+            .LeftJoin(streams.In().GroupByKey().Window(Pipelines.Tens).Count("counts")).Select(pair => pair.Right).To("out"));
+        await driver.PipeAsync("in", "a", "x", time: 0);
+        await driver.PipeAsync("in", "z", "x", streamTime);
+
+        await driver.PipeAsync("questions", "a", "x", streamTime);
+
+        Assert.Equal([found], driver.Values<long>("out"));
+    }
+
+    private static void Show(KTable<string, Joined<string, string>> pairs) =>
+        pairs.Select(pair => $"{pair.Left}+{pair.Right}").ToStream().Select(text => text ?? "deleted").To("out");
 
     private static TopologyDriver LeftJoin(string? failsFor = null) => new(streams => streams.From<string, string>("left")
         .LeftJoin("join", streams.From<string, string>("right"), within: TimeSpan.FromSeconds(10), TimeSpan.Zero)

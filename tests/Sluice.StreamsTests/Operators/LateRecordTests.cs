@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Text;
 using Sluice.Streams;
+using Sluice.Streams.Tasks;
 using Sluice.StreamsTests.Watermarks;
 using Xunit;
 
@@ -48,10 +50,12 @@ public sealed class LateRecordTests
     public void A_record_that_a_step_drops_is_kept_once_with_its_origin(int concurrency)
     {
         var app = new PlayedApplication(Define, new() { Concurrency = concurrency });
-        app.Send("in", "a", 50, 20);
+        app.Send("in", "a", 50, 20, 21);
         app.Run();
 
-        Assert.Equal(["20 late counts in@1 20", "20 late pairs in@1 20"], DescribeKept(app).Order());
+        Assert.Equal(
+            ["20 late counts in@1 20", "20 late pairs in@1 20", "21 late counts in@2 21", "21 late pairs in@2 21"],
+            DescribeKept(app).Order());
 
         static void Define(StreamsBuilder streams)
         {
@@ -68,6 +72,7 @@ public sealed class LateRecordTests
         {
             KStream<string, string> input = streams.In();
             input.GroupByKey().Window(Pipelines.Tens).Count("counts").WhenClosed().Select(count => $"{count} visit")
+                .WithSerdes(Pipelines.Tens.KeySerde(new LabelingSerde()), new LabelingSerde())
                 .GroupByKey().Window(TimeWindows.Tumbling(Five, TimeSpan.Zero)).Count("again");
         });
         driver.Add("in", "a", "", time: 9);
@@ -78,6 +83,7 @@ public sealed class LateRecordTests
         Assert.Equal((null, -1, 1, 50), (dropped.Topic, dropped.Offset, dropped.Time, dropped.StreamTime));
         Assert.Equal((-1, 1), (dropped.Kept!.Value.Offset, dropped.Kept.Value.Timestamp));
         Assert.Equal("1 visit"u8, dropped.Kept.Value.Value!.Value.Span);
+        Assert.Equal(["Key", "Value"], dropped.Kept.Value.Headers.Select(header => header.Key));
     }
 
     [Fact]
@@ -91,6 +97,19 @@ public sealed class LateRecordTests
 
         var kept = app.Logs[new("app-dropped-records", 0)].Concat(app.Logs[new("app-dropped-records", 1)]);
         Assert.Equal(["first", "second"], kept.Select(record => Encoding.UTF8.GetString(record.Value!.Value.Span)));
+    }
+
+    [Fact]
+    public async Task Only_a_row_that_has_no_group_is_kept_and_it_leaves_its_old_group()
+    {
+        var driver = new TopologyDriver(streams =>
+            streams.Table<string, string>("in").GroupBy("cities", city => city == "none" ? null : city).Count("counts").To("out"));
+
+        foreach (string? city in (string?[])["Ulm", "none", null]) await driver.PipeAsync("in", "ann", city);
+
+        var dropped = Assert.Single(driver.Drops);
+        Assert.Equal((DropReason.NoKey, "cities", 1), (dropped.Reason, dropped.Step, dropped.Kept?.Offset));
+        Assert.Equal([1, 0], driver.Values<long>("out"));
     }
 
     [Fact]
@@ -112,4 +131,16 @@ public sealed class LateRecordTests
         select $"{Encoding.UTF8.GetString(record.Value!.Value.Span)} {headers.GetString("sluice-drop-reason")} "
             + $"{headers.GetString("sluice-drop-step")} {headers.GetString("sluice-original-topic")}@"
             + $"{headers.GetString("sluice-original-offset")} {headers.GetString("sluice-original-timestamp")}";
+
+    /// <summary>Adds a header to a dropped record, as a serde does that puts the ids of schemas into headers.</summary>
+    private sealed class LabelingSerde : ISerde<string>
+    {
+        public void Serialize(string data, IBufferWriter<byte> output, SerializationContext context)
+        {
+            if (context.Topic == "app-dropped-records") context.Headers?.Add($"{context.Component}", data);
+            Encoding.UTF8.GetBytes(data, output);
+        }
+
+        public string Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context) => Encoding.UTF8.GetString(data);
+    }
 }

@@ -55,6 +55,8 @@ public sealed class LocalWindowTests
         var driver = new TopologyDriver(streams => Count(streams, days));
         await driver.PipeAsync("in", "a", "x");
         Assert.Throws<StreamsFailedException>(() => driver.Restart(streams => Count(streams, days.InTimeZone("Asia/Seoul"))));
+        TimeWindows kept = days.InTimeZone("Asia/Seoul").WithRetention(TimeSpan.FromDays(7));
+        Assert.EndsWith("in Asia/Seoul", kept.Layout, StringComparison.Ordinal);
         Assert.Throws<InvalidOperationException>(() => TimeWindows.Session(TimeSpan.FromDays(1)).InTimeZone("Asia/Seoul"));
     }
 

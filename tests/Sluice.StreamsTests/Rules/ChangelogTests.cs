@@ -231,12 +231,45 @@ public sealed class ChangelogTests
     public void A_buffered_record_begins_a_chunk_if_its_key_and_value_do_not_fit_into_the_last(int[] sizes, int kept, long bytes)
     {
         var buffer = new OutputBuffer();
+        buffer.Add(new OutputRecord("of the last commit", null, new byte[70_000], 0, [], 0));
+        buffer.Clear();
+        Assert.Equal(0, buffer.Bytes);
         foreach (int size in sizes) buffer.Add(new OutputRecord("t", new byte[1], new byte[size - 1], 0, [], WindowBytes: 8));
 
         buffer.Truncate(kept);
 
         Assert.Equal(bytes, buffer.Bytes - (40 * kept));
         Assert.All(sizes[..kept], (size, index) => Assert.Equal((size - 1, 8), (buffer[index].Value?.Length, buffer[index].WindowBytes)));
+    }
+
+    [Fact]
+    public void A_buffer_takes_the_memory_of_earlier_commits_from_the_pool()
+    {
+        var buffer = new OutputBuffer();
+        OutputRecord large = new("t", null, new byte[65_536], 0, [], 0), empty = large with { Value = null };
+
+        // A garbage collection can trim the pool at any time, so the best commit counts.
+        Assert.InRange(Enumerable.Range(0, 5).Min(_ => CountAllocatedBytes()), 0, 10_000);
+
+        long CountAllocatedBytes()
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (int index = 0; index < 1500; index++) buffer.Add(index == 0 ? large : empty);
+            buffer.Clear();
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Fact]
+    public async Task The_changelog_of_another_kind_of_store_stops_the_application()
+    {
+        CommittedStore store = TaskState.InMemory([Windows], time: TimeProvider.System).Stores[0];
+        ConsumeResult<byte[], byte[]>[] records = [new() { Key = [1], Value = new byte[8] }];
+
+        var failure = await Assert.ThrowsAsync<KafkaException>(async () =>
+            await store.ApplyAsync(records, store.Position with { Offset = 1 }, TestContext.Current.CancellationToken));
+
+        Assert.Equal(("SLU5331", true), (failure.Error.Id, failure.IsFatal));
     }
 
     private static Task<IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>>> Offsets(IEnumerable<TopicPartition> all, long at) =>

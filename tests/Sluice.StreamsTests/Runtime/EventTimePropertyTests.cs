@@ -15,11 +15,17 @@ public sealed class EventTimePropertyTests : ShopFixture
     private readonly long _startMs = new DateTimeOffset(DateTime.UtcNow.Date.AddDays(-1)).ToUnixTimeMilliseconds();
     private volatile bool _isRepaired;
 
-    public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(0, int.Parse(Environment.GetEnvironmentVariable("SLUICE_STREAMS_SEEDS") ?? "3", provider: null))];
+    public static TheoryData<int> FurtherSeeds =>
+        [.. Enumerable.Range(0, int.Parse(Environment.GetEnvironmentVariable("SLUICE_STREAMS_SEEDS") ?? "3", provider: null)).Skip(1)];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [Trait("Category", "Slow")]
+    [MemberData(nameof(FurtherSeeds))]
+    public Task The_same_holds_with_timers_and_more_instances(int seed) =>
+        Final_results_equal_a_plain_computation_and_no_record_is_late(seed);
+
+    [Theory]
+    [InlineData(0)]
     public async Task Final_results_equal_a_plain_computation_and_no_record_is_late(int seed)
     {
         var random = new Random(seed);
