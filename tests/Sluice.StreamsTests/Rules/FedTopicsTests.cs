@@ -115,6 +115,20 @@ public sealed class FedTopicsTests
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_stored_mark_names_an_input_whatever_its_value_and_is_renewed_when_the_input_is_read(long value)
+    {
+        int input = TaskMarks.Hash($"/input/in/{default(Uuid)}");
+        _offset = new TopicPartitionOffset("in", 0, 1, Metadata: new TaskMarks { Fed = [(input, value)] }.Write(0));
+        Assert.True(FedTopics.HasFedState(new TopicDescription("in", default, false, []), [_offset]));
+
+        Run("direct", records: 1);
+
+        Assert.Equal([input], FedTopics.ReadInputMarks(_offset));
+    }
+
     private static StreamsContext CreateContext(string version)
     {
         ServiceProvider services = new ServiceCollection().BuildServiceProvider();

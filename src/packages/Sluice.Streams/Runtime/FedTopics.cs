@@ -13,7 +13,8 @@ namespace Sluice.Streams.Runtime;
 /// A mark is 0, and becomes 1 when the offset moves in a version that doesn't feed the topic.
 /// The offsets of a removed input or repartition topic can expire, and the topic would look new when it returns. So a topic whose records
 /// have gone into state adds the mark <c>/input/TOPIC/TOPIC_ID</c>, with the value 2, to its own offset. All other offsets of the group
-/// copy such marks, also those of later versions, and keep them for good.
+/// copy such marks, also those of later versions, and keep them for good. Stored offsets may also have such a mark with the value 0 or 1.
+/// That mark counts too, but is not copied.
 /// </remarks>
 internal sealed class FedTopics
 {
@@ -44,7 +45,7 @@ internal sealed class FedTopics
 
     /// <summary>True if an offset says that some version of the topology has put records of the topic into its state.</summary>
     public static bool HasFedState(TopicDescription input, IEnumerable<TopicPartitionOffset> offsets) =>
-        offsets.SelectMany(ReadInputMarks).Contains(FindInputId(input.Name, input.Id));
+        offsets.Any(offset => TaskMarks.ReadFed(offset.Metadata).ContainsKey(FindInputId(input.Name, input.Id)));
 
     /// <summary>Returns the ids of the marks with which an offset names topics that have fed state.</summary>
     public static IEnumerable<int> ReadInputMarks(TopicPartitionOffset offset) =>
@@ -70,13 +71,13 @@ internal sealed class FedTopics
     public void WriteMarks(TaskMarks marks, long offset)
     {
         bool haveRecordsPassed = offset != _start.Offset.Value;
-        IEnumerable<int> inputs = _context.ReadPartitions.ListInputMarks();
-        if (offset > 0 && _context.ReadPartitions.FeedsState(_start.Topic)) inputs = inputs.Union([_inputId]);
+        HashSet<int> inputs = [.. _context.ReadPartitions.ListInputMarks()];
+        if (offset > 0 && _context.ReadPartitions.FeedsState(_start.Topic)) inputs.Add(_inputId);
         marks.Fed =
         [
             .. _fedNow.Select(static id => (id, Complete)),
             .. from mark in _committed
-               where mark.Value != WasRead && !_fedNow.Contains(mark.Key)
+               where mark.Value != WasRead && !_fedNow.Contains(mark.Key) && !inputs.Contains(mark.Key)
                select (mark.Key, haveRecordsPassed ? HasGap : mark.Value),
             .. inputs.Select(static id => (id, WasRead)),
         ];
