@@ -14,7 +14,7 @@ internal sealed record TestCase(Type Class, MethodInfo Method, object?[] Row)
     private static readonly Dictionary<Type, object> Fixtures = [];
 
     public static IEnumerable<TestCase> FindAll(Type type, bool withSlow) =>
-        from method in type.GetMethods()
+        from method in type.GetMethods(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static)
         where !type.IsAbstract
         where Attributes(method, "FactAttribute").Concat(Attributes(method, "TheoryAttribute")).Any(IsEnabled)
         where withSlow || !(IsSlow(type) || IsSlow(method))
