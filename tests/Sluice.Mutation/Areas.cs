@@ -120,6 +120,7 @@ internal static class Areas
         .. TestedBy("Cli", "Cli Mirroring Backups"),
         .. TestedBy("Cli Console", "Operations"),
         .. TestedBy("Pipe", "Pipes"),
+        new("Sluice.Cli", "Sluice.Cli", "Commands/Pipes/", Whole("Pipe")),
         .. TestedBy("Console", "WebConsole"),
         .. TestedBy("Client", "Client.Avro Client.JsonSchema Client.Protobuf Client.SchemaRegistry"),
         .. TestedBy("Client Application", "Client Testing"),
