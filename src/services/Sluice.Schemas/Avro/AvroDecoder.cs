@@ -48,21 +48,8 @@ internal ref struct AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
 
     private Misfit? ReadScalar(AvroType type, AvroType? union)
     {
-        // Most values are plain strings and integers, which need no tree.
-        bool isPlain = type.Logical is null && (union is null || !(WritesAvroEncoding || union.HasRivalScalars));
-        if (isPlain && type.Kind == AvroKind.String)
-        {
-            ReadOnlySpan<byte> text = _input.ReadString();
-            if (_input.Problem is null) json.WriteStringValue(text);
-            return Failure;
-        }
         AvroScalar scalar = _input.ReadScalar(type);
         if (_input.Problem is not null) return Failure;
-        if (isPlain && type.Kind is AvroKind.Int or AvroKind.Long)
-        {
-            json.WriteNumberValue(scalar.Number);
-            return null;
-        }
         JsonTree value = WritesAvroEncoding ? AvroScalars.ShowUnderlying(type, scalar) : AvroScalars.Show(type, scalar);
         _budget.SpendOn(value.Text);
         bool isWrapped = WritesAvroEncoding ? union is not null && type.Kind != AvroKind.Null : CanBeMistaken(type, value, union);
