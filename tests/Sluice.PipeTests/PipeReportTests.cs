@@ -125,6 +125,39 @@ public sealed class PipeReportTests
         Assert.Empty(_heard.Lines);
     }
 
+    [Fact]
+    public async Task No_pause_follows_the_end_of_the_work_and_a_stop_ends_the_pause_after_a_recovery()
+    {
+        using var stop = new CancellationTokenSource();
+        var pipe = new PipeContext("p", Report, new StillClock(), stop.Token) { IsDryRun = false, EndsWhenCaughtUp = false };
+        Assert.True(pipe.RetryAsync(static () => Task.CompletedTask, static _ => null).IsCompleted);
+
+        Task retrying = pipe.RetryAsync(RecoverAndFailAsync, static _ => "Away.");
+        await stop.CancelAsync();
+        await retrying;
+
+        Assert.Equal(1, Report.Retries);
+
+        Task RecoverAndFailAsync()
+        {
+            Report.OnRecovered();
+            throw new IOException();
+        }
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Only_an_error_of_the_cluster_that_passes_is_an_outage(bool isRetriable) =>
+        Assert.Equal(isRetriable, PipeContext.IsClusterOutage(new KafkaException(new(default, "", "", isRetriable))));
+
+    [Theory, InlineData(9_999, 1), InlineData(10_000, 2)]
+    public void At_most_10000_warnings_are_remembered(int warnings, int timesHeard)
+    {
+        for (int number = 0; number < warnings; number++) Report.Warn($"{number}");
+        Report.Warn("0");
+
+        Assert.Equal(timesHeard, _heard.Lines.Count(static line => line == "!0"));
+    }
+
     /// <summary>Notes each pause, and ends it at once.</summary>
     private sealed class HastyClock : TimeProvider
     {

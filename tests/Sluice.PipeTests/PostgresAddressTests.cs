@@ -16,6 +16,7 @@ public sealed class PostgresAddressTests
     [InlineData("postgres://app@db/shop", "db 5432 shop app ")]
     [InlineData("postgresql://app:p%40ss@db:6000/my%20shop", "db 6000 my shop app p@ss")]
     [InlineData("postgres://app:12/a@b@[::1]:6000/shop", "::1 6000 shop app 12/a@b")]
+    [InlineData("postgres://app:a://b@db/shop", "db 5432 shop app a://b")]
     [InlineData("postgres://app@[::1]", "::1 5432 app app ")]
     [InlineData("postgres://app:a:b@/a/b?&port=7&password=c=d?", "localhost 7 a/b app c=d?")]
     [InlineData("postgres://app@one:1,two:2/shop", "one:1,two:2 5432 shop app ")]

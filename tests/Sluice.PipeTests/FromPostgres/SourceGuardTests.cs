@@ -15,7 +15,7 @@ public sealed class SourceGuardTests
             CREATE TABLE made (a int, id int GENERATED ALWAYS AS (a) STORED PRIMARY KEY);
             CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE part PARTITION OF parts DEFAULT;
             ALTER TABLE part REPLICA IDENTITY NOTHING
-            """);
+            """, hasPositionTopic: false);
 
         await rig.ExpectAsync(
             ["public.*"], 1, "public.bare has no primary key", "public.late is deferrable", "public.quick is unlogged",
@@ -226,7 +226,6 @@ public sealed class SourceGuardTests
     {
         await using SourceRig rig = await SourceRig.StartAsync();
         await using KafkaClient client = rig.Cluster.CreateClient();
-        await client.Admin.CreateTopicAsync($"__sluice_pipe.{rig.Name}", partitions: 1);
         await client.ProduceAsync($"__sluice_pipe.{rig.Name}", key, value);
 
         await rig.ExpectAsync([], 1, "can't be read", "sluice pipe delete");

@@ -15,7 +15,8 @@ public sealed class SourceRecordTests
     [Fact]
     public async Task The_rows_come_first_and_then_each_kind_of_change()
     {
-        await using SourceRig rig = await SourceRig.StartAsync(SourceRig.Orders + "INSERT INTO orders VALUES (1, 'tea')");
+        await using SourceRig rig = await SourceRig.StartAsync(
+            SourceRig.Orders + "INSERT INTO orders VALUES (1, 'tea')", hasPositionTopic: false);
         await rig.CatchUpAsync();
         await rig.ExecuteAsync("""
             INSERT INTO orders VALUES (2, NULL); UPDATE orders SET item = '' WHERE id = 2; UPDATE orders SET id = 3 WHERE id = 1;
@@ -41,6 +42,7 @@ public sealed class SourceRecordTests
         ], await rig.ReadAsync());
         await RunningPipe.ExpectAsync(
             rig.Cluster, ["topic", "describe", rig.TopicOf(), "-o", "json"], 0, "compact", "604800000", "31536000000");
+        await RunningPipe.ExpectAsync(rig.Cluster, ["topic", "describe", $"__sluice_pipe.{rig.Name}", "-o", "json"], 0, "4194304");
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Sluice.Pipes.FromPostgres.Positions;
 using Sluice.Testing;
 
 namespace Sluice.PipeTests.FromPostgres;
@@ -19,11 +20,18 @@ internal sealed class SourceRig(TestDatabase database, TestCluster cluster) : IA
     /// <summary>The value of <c>--database</c>.</summary>
     public string Url { get; set; } = database.Url;
 
-    public static async Task<SourceRig> StartAsync(string sql = Orders)
+    /// <param name="sql">Creates the tables.</param>
+    /// <param name="hasPositionTopic">
+    /// True for an empty topic of positions, as a first start leaves it that is killed at once. That saves a second, because a client
+    /// believes only after half a second that a topic doesn't exist.
+    /// </param>
+    public static async Task<SourceRig> StartAsync(string sql = Orders, bool hasPositionTopic = true)
     {
         TestDatabase database = await SharedPostgres.CreateDatabaseAsync();
         await database.ExecuteAsync(sql);
-        return new SourceRig(database, await TestCluster.StartAsync());
+        var rig = new SourceRig(database, await TestCluster.StartAsync());
+        if (hasPositionTopic) await PositionTopic.CreateAsync(rig.Cluster.Client.Admin, new(rig.Name), CancellationToken.None);
+        return rig;
     }
 
     /// <summary>Returns a record as its operation, its key, and its rows before and after.</summary>

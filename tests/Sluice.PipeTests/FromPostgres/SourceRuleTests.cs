@@ -91,6 +91,7 @@ public sealed class SourceRuleTests
             Pipe = new() { Version = 1, System = "1", Database = "db", Timeline = 1, Format = "json", Stream = new(100, splitLsn, 1) },
             Tables = { ["t"] = new() { Schema = "s", Table = "t", Membership = 5, Key = ["id"], TopicId = "x", SnapshotLsn = copiedLsn } },
         };
+        stored.Tables["uncopied"] = Followed;
         var slot = new Slot("db") { ConfirmedLsn = confirmedLsn, IsLost = isLost };
         var server = new SourceServer(system, "db", "app") { SharedUpToLsn = sharedLsn, Publication = "5" };
 
@@ -208,7 +209,7 @@ public sealed class SourceRuleTests
 
         Assert.Null(TableRules.FindProblem(whole, 18, Names));
         Assert.Contains("is a view", TableRules.FindProblem(Table with { Kind = "v" }, 18, Names));
-        Assert.Contains("only a part", TableRules.FindProblem(Table with { IsFiltered = true }, 18, Names));
+        Assert.Contains("only a part", FindStop(() => TableRules.CheckAccess([Table with { IsFiltered = true }], Server, Names)));
     }
 
     [Theory]

@@ -68,8 +68,10 @@ public sealed class SourceValueTests
     public void Avro_writes_what_fits_a_type_and_reports_the_rest(string type, string text, string? hex)
     {
         var output = new ByteBuffer();
+        var values = new AvroValues();
+        values.TryWrite(Describe("TimeWithZone"), "09:09:09+09"u8, new ByteBuffer()); // An earlier value leaves nothing behind.
 
-        bool fits = new AvroValues().TryWrite(Describe(type) with { Modifier = (8 << 16) + 2 + 4 }, Encoding.UTF8.GetBytes(text), output);
+        bool fits = values.TryWrite(Describe(type) with { Modifier = (8 << 16) + 2 + 4 }, Encoding.UTF8.GetBytes(text), output);
 
         Assert.Equal(hex, fits ? Convert.ToHexString(output.Span) : null);
     }
@@ -104,6 +106,7 @@ public sealed class SourceValueTests
     [InlineData(1266, "'string'", true)]
     [InlineData(2950, "{'type':'string','logicalType':'uuid'}", true)]
     [InlineData(1700, "'string'", true)]
+    [InlineData(1700, "'string'", true, 4)]
     [InlineData(1700, "{'type':'bytes','logicalType':'decimal','precision':1,'scale':1}", false, (1 << 16) + 1 + 4)]
     [InlineData(1700, "{'type':'bytes','logicalType':'decimal','precision':9,'scale':0}", false, (9 << 16) + 4)]
     [InlineData(1700, "'string'", true, (1 << 16) + 2 + 4)]
@@ -178,6 +181,49 @@ public sealed class SourceValueTests
             row.ReadCopyLine("1\t2026-01-31 10:00:00+00\t{\"a b\"}"u8);
             format.TryWrite(new RowChange(RowChange.Create, 1) { After = row, TransactionId = 7 }, 2, key, value);
         }
+    }
+
+    /// <summary>In the rows, "-" is null and "?" is a value that the database has not sent.</summary>
+    [Theory]
+    [InlineData("a b c", "? ? d", "a b d", true, true)]
+    [InlineData("a - -", "b ? -", "b ? -", true, false)]
+    [InlineData("- b c", "? b -", "? b -", false, true)]
+    [InlineData("? b c", "? ? ?", "? b c", false, true)]
+    public void An_update_takes_from_the_old_row_only_the_values_that_it_lacks(
+        string before, string after, string completed, bool hasKey, bool hasSameKey)
+    {
+        (Row old, Row row) = (Read(before), Read(after));
+
+        RowRules.TakeUnchanged(old, row);
+
+        Assert.Equal(completed, string.Join(' ', Enumerable.Range(0, 3).Select(Show)));
+        Assert.Equal(
+            (completed.Contains('?'), hasKey, hasSameKey),
+            (RowRules.LacksValues(row), RowRules.HasKey(old, [0]), RowRules.HaveSameKey(old, row, [0])));
+
+        string Show(int column) => row.CellOf(column) switch { Cell.Text => row.GetString(column), Cell.Null => "-", _ => "?" };
+
+        static Row Read(string cells)
+        {
+            var read = new Row();
+            foreach (char cell in cells.Replace(" ", ""))
+            {
+                if (char.IsLetter(cell)) read.Add(Cell.Text, length: 1).Span[0] = (byte)cell;
+                else read.Add(cell == '-' ? Cell.Null : Cell.Unavailable, length: 0);
+            }
+            return read;
+        }
+    }
+
+    [Theory, InlineData(1000, 24, 24), InlineData(1000, 25, 1048), InlineData(1000, 5000, 5000), InlineData(1024, 1, 1024)]
+    public void A_buffer_grows_only_if_it_lacks_the_room_and_then_at_least_doubles(int used, int wanted, int room)
+    {
+        Assert.Equal((room, room), (Create().GetRoom(wanted).Length, Create().GetMemory(wanted).Length));
+        ByteBuffer buffer = Create();
+        buffer.Add('x');
+        Assert.Equal((used + 1, (byte)'x'), (buffer.Memory.Length, buffer.Memory.Span[^1]));
+
+        ByteBuffer Create() => new() { Length = used };
     }
 
     private static Column Describe(string type) =>

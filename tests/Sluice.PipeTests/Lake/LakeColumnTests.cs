@@ -112,6 +112,19 @@ public sealed class LakeColumnTests : IDisposable
     }
 
     [Fact]
+    public async Task A_value_that_is_taken_back_leaves_nothing_behind_after_rows_that_had_no_fields()
+    {
+        LocalSchema schema = Schema("a.json", "{'type':'object','properties':{'a':{'type':'integer'},'b':{'type':'integer'}}}");
+        string?[] values = ["first", "{'a':1}", "text", null, "{'a':2,'b':'x'}", "{'a':3}"];
+        await using ISink sink = await _lake.OpenAsync();
+
+        foreach ((int offset, string? value) in values.Index()) Add(sink, offset, value, value is ['{', ..] ? schema : null);
+        await CommitAsync(sink, null, values.Length);
+
+        Assert.Equal(["first|null", "null|1", "text|null", "null|null", "null|null", "null|3"], await _lake.ReadAsync("value", "a"));
+    }
+
+    [Fact]
     public async Task A_stray_without_a_schema_does_not_get_into_a_field_that_is_called_value()
     {
         await using ISink sink = await _lake.OpenAsync();

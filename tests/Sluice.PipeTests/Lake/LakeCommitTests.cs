@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using Sluice.Operations.Reporting;
+using Sluice.Pipes.Lake;
+using Sluice.Pipes.Lake.Types;
 using Sluice.Pipes.Sinks;
 using Xunit;
 using static Sluice.PipeTests.Lake.LakeRig;
@@ -229,6 +231,16 @@ public sealed class LakeCommitTests : IDisposable
         for (; !sink.IsFull && count < 20; count++) Add(sink, count, new byte[1], Avro($"{{'name':'n{count}','type':'int'}}"));
 
         Assert.Equal(records, count);
+    }
+
+    [Fact]
+    public void An_empty_batch_has_no_bytes_and_not_even_a_kill_leaves_a_temporary_file()
+    {
+        using var batch = new LakeBatch(LakeType.Struct());
+        using FileStream scratch = ScratchFile.Create();
+
+        Assert.Equal((true, false), (batch.IsFull(maxBytes: 0), batch.IsFull(maxBytes: 1)));
+        Assert.Equal(OperatingSystem.IsWindows(), File.Exists(scratch.Name));
     }
 
     [Fact]

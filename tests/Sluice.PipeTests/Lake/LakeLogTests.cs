@@ -146,6 +146,33 @@ public sealed partial class LakeLogTests : IDisposable
         }
     }
 
+    [Theory, InlineData(1), InlineData(11)]
+    public async Task A_table_that_has_not_changed_is_neither_listed_nor_loaded_again(int commits)
+    {
+        await using ISink sink = await _lake.OpenAsync();
+        await AppendAsync(sink, 0, commits);
+        _lake.Reads.Clear();
+
+        await sink.ReadPositionsAsync(CancellationToken.None);
+
+        Assert.Equal(["_last_checkpoint", $"{commits:D20}.json", $"{commits - 1:D20}.json"], _lake.Reads.Select(Path.GetFileName));
+    }
+
+    [Fact]
+    public void A_table_with_partition_columns_is_refused_in_its_first_commit_and_in_a_checkpoint()
+    {
+        Directory.CreateDirectory(_lake.LogFile(""));
+        _lake.WriteCommit(
+            0, Json("{'protocol':{'minReaderVersion':1,'minWriterVersion':2}}"), Json("{'metaData':{'partitionColumns':['a','b']}}"));
+        DeltaTable first = new(Log, "url"), later = new(Log, "url");
+        Assert.EndsWith("It has partition columns.", Record.Exception(first.Refresh)?.Message);
+
+        Assert.Equal(new Checkpoint(0, Parts: 0, Actions: 2), CheckpointWriter.Write(Log, first, DateTimeOffset.UtcNow));
+
+        Assert.EndsWith("It has partition columns.", Record.Exception(later.Refresh)?.Message);
+        Assert.Equal(Json("['a','b']"), later.Metadata!["partitionColumns"]!.ToJsonString());
+    }
+
     [Fact]
     public async Task A_checkpoint_of_another_process_counts_as_the_last_one()
     {

@@ -252,6 +252,37 @@ public sealed class LakeValueTests : IDisposable
         Assert.Equal("\"v\" has too many elements for one row.", refusal.Message);
     }
 
+    [Fact]
+    public async Task A_column_of_JSON_takes_a_deep_value()
+    {
+        string deep = new string('[', 70) + new string(']', 70);
+
+        Write(Schema("a.json", "{'type':'object','properties':{'v':{}}}"), $"{{'v':{deep}}}");
+
+        Assert.Equal([$"{deep}|null"], await ReadAsync("v", "_error"));
+    }
+
+    [Fact]
+    public void The_bounds_copy_only_the_beginning_of_a_string_and_only_if_it_widens_them()
+    {
+        var bounds = new TextBounds();
+        byte[] text = new byte[10_000];
+
+        Assert.InRange(Allocations.Of(() => bounds.Include(text)), 1, 1000);
+        Assert.Equal(0, Allocations.Of(() => bounds.Include(text)));
+    }
+
+    [Fact]
+    public void The_values_of_a_column_are_copied_only_when_their_list_is_full_and_it_then_doubles()
+    {
+        var list = new ValueList<int>();
+        list.Add(new int[999]);
+        list.Add(1);
+        int[] rest = new int[998];
+
+        Assert.Equal(0, Allocations.Of(() => list.Add(rest)));
+    }
+
     private Task<string[]> ReadAsync(params string[] columns) => ReadFileAsync(_folder["file"], columns);
 
     /// <summary>Returns the statistics.</summary>

@@ -10,6 +10,9 @@ namespace Sluice.PipeTests.Support;
 /// <summary>A command of <c>sluice</c> that runs on a thread of the test against a cluster in memory. Disposing it stops it.</summary>
 internal sealed partial class RunningPipe : IAsyncDisposable
 {
+    /// <summary>A slow machine fails no call, and a new cluster's coordinators are asked again at once.</summary>
+    private static readonly string[] ClientSettings = ["-X", "default.api.timeout.ms=600000", "-X", "retry.backoff.ms=10"];
+
     private readonly TestClock _clock = new(new TestClusterOptions());
     private readonly string _command;
     private readonly StopSignals _signals = new(TimeProvider.System, static _ => { });
@@ -29,7 +32,7 @@ internal sealed partial class RunningPipe : IAsyncDisposable
         {
             using var output = new MemoryStream();
             using var text = new StreamWriter(output) { AutoFlush = true, NewLine = "\n" };
-            string[] all = [.. arguments, "-b", cluster.BootstrapServers, "-X", "default.api.timeout.ms=600000"];
+            string[] all = [.. arguments, "-b", cluster.BootstrapServers, .. ClientSettings];
             int code = CommandLine.Run(all, new Terminal(TextWriter.Synchronized(text), _errorWriter)
             {
                 RawOut = output,
@@ -80,15 +83,22 @@ internal sealed partial class RunningPipe : IAsyncDisposable
     /// <summary>Waits for a condition, while the command's time runs fast. Fails at once if the command ends first.</summary>
     public async Task UntilAsync(Func<Task<bool>> condition, TimeSpan? step = null)
     {
-        using var patience = new CancellationTokenSource(SluiceProgram.Patience);
-        while (true)
+        try
+        {
+            await Until.TrueAsync(CheckOrSkipAsync, what: "the condition holds");
+        }
+        catch (TimeoutException late)
+        {
+            Assert.Fail($"{late.Message} The command has printed:\n{Errors}");
+        }
+
+        async Task<bool> CheckOrSkipAsync()
         {
             bool hasEnded = _result.IsCompleted;
-            if (await condition()) return;
+            if (await condition()) return true;
             if (hasEnded) Assert.Fail($"The command has ended: {await _result}");
-            Assert.False(patience.IsCancellationRequested, $"The condition doesn't hold. The command has printed:\n{Errors}");
-            await Task.Delay(15);
             _clock.Skip(step ?? TimeSpan.FromMilliseconds(300));
+            return false;
         }
     }
 

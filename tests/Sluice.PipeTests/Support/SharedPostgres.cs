@@ -20,7 +20,8 @@ public sealed class SharedPostgres : IAsyncDisposable
         if (PostgresServer.Missing is { } reason) Assert.Skip(reason);
         PostgresServer server = await PostgresServer.CreateAsync(
             port: 0, flushes: false, "wal_level=logical", "max_replication_slots=200", "max_wal_senders=50", "autovacuum=off",
-            "full_page_writes=off", "shared_buffers=32MB", "dynamic_shared_memory_type=mmap");
+            "full_page_writes=off", "shared_buffers=32MB", "dynamic_shared_memory_type=mmap",
+            "wal_writer_delay=10ms"); // Each start of a source waits for the WAL writer.
 
         // Users whose names a test puts in the role "with_password" must log in with one. All others are trusted.
         string rules = Path.Combine(server.Folder, "pg_hba.conf");

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Sluice.Operations.Records;
 using Sluice.Operations.Schemas;
 using Sluice.Pipes.Sinks;
@@ -37,8 +38,13 @@ public sealed class RowPlanTests
             Changes[2]));
 
     [Fact]
-    public void An_update_that_changes_the_key_deletes_the_old_row() =>
-        Assert.Equal("Delete 1; Write 2 a", Plan(ignoresOrder: false, Change('u', "{'id':2,'v':'a'}", "{'id':1,'v':'a'}")));
+    public void An_update_that_changes_the_key_deletes_the_old_row()
+    {
+        string[] updates = [Change('u', "{'id':2,'v':'a'}", "{'id':1,'v':'a'}"), Change('u', "{'id':4,'v':'b'}", "{'id':3}")];
+
+        Assert.Equal("Delete 1; Write 2 a; Delete 3; Write 4 b", Plan(ignoresOrder: false, updates));
+        Assert.Equal("Delete 1,3; Write 2,4 a,b", Plan(ignoresOrder: true, updates));
+    }
 
     [Theory]
     [InlineData("", "BadRecord")]
@@ -216,14 +222,14 @@ public sealed class RowPlanTests
         $"\"{new string('x', 100)}…\"",
         Add(new RowReader(CreateTable(ignoresOrder: true), ignoresUnknownFields: false), $"{{'{new string('x', 101)}':1}}")?.Reason);
 
-    [Fact]
-    public void An_array_with_endless_dimensions_is_refused()
+    [Theory, InlineData(100, "not valid JSON"), InlineData(101, "too many dimensions"), InlineData(500_000, "too many dimensions")]
+    public void An_array_with_endless_dimensions_is_refused(int dimensions, string reason)
     {
         TargetTable table = CreateTable(ignoresOrder: true);
         table.Columns[1] = table.Columns[1] with { Delimiter = ',' };
         var reader = new RowReader(table, ignoresUnknownFields: false);
 
-        Assert.Contains("too many dimensions", Add(reader, "{'id':1,'v':" + new string('[', 500_000))?.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, Add(reader, "{'id':1,'v':" + new string('[', dimensions))?.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -235,6 +241,121 @@ public sealed class RowPlanTests
         Assert.Equal(RefusalKind.BadRecord, reader.Add(unreadable, 1)?.Kind);
         Assert.Null(Add(reader, Changes[0]));
         Assert.Equal(RefusalKind.Blocks, reader.Add(unreadable, 1)?.Kind);
+    }
+
+    [Theory]
+    [InlineData("op after source ts_ms", false, true, false), InlineData("op after", true, true, false)]
+    [InlineData("op after", false, true, true), InlineData("op after source", false, true, true)]
+    [InlineData("op after ts_ms", false, true, true), InlineData("op source ts_ms", true, true, true)]
+    [InlineData("op after", false, false, false), InlineData("op", false, false, true)]
+    public void A_change_is_applied_unless_the_table_can_store_it_whole_or_it_may_be_a_row_of_that_table(
+        string names, bool ignoresUnknownFields, bool hasSource, bool isApplied)
+    {
+        TargetColumn plain = CreateTable(ignoresOrder: true).Columns[1];
+        TargetColumn[] columns = [.. names.Split(' ').Select(name => plain with { Name = name })];
+        var reader = new RowReader(new("t", "public", "", columns) { IgnoresOrder = true, ForeignKeys = [] }, ignoresUnknownFields);
+        string change = Change('c', "{'op':'x'}").Replace("'before':null,", "");
+
+        Assert.Null(Add(reader, hasSource ? change : "{'op':'c','after':{'op':'x'}}"));
+        Assert.StartsWith(isApplied ? "Write x" : "Write c", Show(reader));
+    }
+
+    [Theory, InlineData(true, false, "Blocks"), InlineData(false, false, "BadRecord"), InlineData(false, true, "BadRecord")]
+    public void A_key_that_cannot_be_decoded_matters_only_if_it_is_needed_and_blocks_only_for_a_fault_of_the_registry(
+        bool isRegistryFault, bool hasDefault, string kind)
+    {
+        RowReader reader = CreateReader(id => id with { HasDefault = hasDefault });
+        var key = new ShownField("7"u8, false) { Problem = "Why.", BySchema = new() { IsRegistryFault = isRegistryFault } };
+
+        Assert.Null(reader.Add(new(default, key, new("""{"id":1}"""u8, false)), 1));
+        Refusal? refusal = reader.Add(new(default, key, new("{}"u8, false)), 1);
+
+        Assert.Equal($"{kind} Its key can't be decoded. Why.", $"{refusal?.Kind} {refusal?.Reason}");
+        Assert.Equal(RefusalKind.BadRecord, Add(reader, "[]")?.Kind);
+    }
+
+    [Fact]
+    public void A_record_without_a_key_gets_the_default_and_a_bare_key_gives_a_column_of_bytes_its_bytes()
+    {
+        RowReader numbered = CreateReader(static id => id with { Type = "text", HasDefault = true });
+        RowReader binary = CreateReader(static id => id with { Kind = ColumnKind.Bytes });
+
+        Add(numbered, "{'v':'a'}");
+        Add(binary, "{'v':'a'}", "AB");
+
+        Assert.Equal(("Write a", "Write \\x4142 a"), (Show(numbered), Show(binary)));
+    }
+
+    [Fact]
+    public void The_old_row_and_the_key_of_a_record_may_be_as_deep_as_its_value()
+    {
+        string deep = new string('[', 100) + new string(']', 100);
+        RowReader reader = CreateReader(static id => id);
+        var key = new ShownField(Encoding.UTF8.GetBytes(deep), false) { Kind = ShownAs.SchemaJson };
+
+        Assert.Null(Add(reader, Change('d', null, $"{{'v':{deep},'id':1}}")));
+        Assert.Null(reader.Add(new(default, key, new([], true)), 1));
+
+        Assert.Equal($"Delete 1; Delete {deep}", Show(reader));
+    }
+
+    [Theory, InlineData(true, false, 2), InlineData(false, false, 1), InlineData(true, true, 1)]
+    public void A_row_is_deleted_for_a_new_number_only_if_it_has_a_key_that_is_not_the_number(bool hasKey, bool isKey, int statements)
+    {
+        TargetColumn id = CreateTable(ignoresOrder: true).Columns[0] with { IsKey = hasKey };
+        TargetColumn[] columns = [id, id with { Name = "n", IsKey = isKey, IsNumbered = true, IsAlwaysIdentity = true }];
+
+        var shape = new RowShape(new("t", "public", "", columns) { IgnoresOrder = true, ForeignKeys = [] }, RowAction.Write, [0, 1]);
+
+        Assert.Equal((statements, true), (shape.Statements.Length, shape.ReplacesRow));
+    }
+
+    [Fact]
+    public void Batches_like_the_first_allocate_nothing_but_the_memory_of_a_huge_one_is_given_back()
+    {
+        RowReader reader = CreateReader(static id => id);
+        byte[] small = """{"id":1,"v":"a"}"""u8.ToArray();
+        Fill(small, batches: 1);
+
+        Assert.Equal(0, Allocations.Of(() => Fill(small, batches: 300)));
+        Fill(Encoding.UTF8.GetBytes($$"""{"v":"{{new string('x', 9 << 20)}}"}"""), batches: 1);
+        Assert.NotEqual(0, Allocations.Of(() => Fill(small, batches: 1)));
+
+        void Fill(byte[] value, int batches)
+        {
+            for (int batch = 0; batch < batches; batch++)
+            {
+                reader.Add(new(default, new([], true), new(value, false)), 1);
+                reader.Clear();
+            }
+        }
+    }
+
+    [Theory, InlineData(1, 256, true), InlineData(1, 257, false), InlineData(4095, 9, true), InlineData(4096, 9, false)]
+    public void The_columns_of_4096_short_names_are_remembered(int others, int length, bool isRemembered)
+    {
+        var fields = new FieldMap(CreateTable(ignoresOrder: true));
+        byte[] name = Encoding.UTF8.GetBytes($"\"{new string('x', length)}\"");
+        for (int other = 0; other < others; other++) Find(Encoding.UTF8.GetBytes($"\"{other}\""));
+        Find(name);
+        Find("\"0\""u8.ToArray());
+
+        // A name that is remembered costs only its string.
+        Assert.Equal(isRemembered, Allocations.Of(() => Find(name)) <= (2 * length) + 32);
+
+        void Find(byte[] json)
+        {
+            var reader = new Utf8JsonReader(json);
+            reader.Read();
+            fields.Find(ref reader, position: 0);
+        }
+    }
+
+    private static RowReader CreateReader(Func<TargetColumn, TargetColumn> changeKey)
+    {
+        TargetTable table = CreateTable(ignoresOrder: true);
+        table.Columns[0] = changeKey(table.Columns[0]);
+        return new RowReader(table, ignoresUnknownFields: false);
     }
 
     private static string Plan(bool ignoresOrder, params string[] values)

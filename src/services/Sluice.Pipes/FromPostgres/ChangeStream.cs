@@ -6,32 +6,20 @@ using Sluice.Pipes.FromPostgres.Positions;
 
 namespace Sluice.Pipes.FromPostgres;
 
-/// <summary>
-/// Reads the slot, and decides when the records are committed. The position is committed with the records, and only then is the slot told.
-/// </summary>
+/// <summary>Reads the slot, and commits its records. The position is committed with the records, and only then is the slot told.</summary>
 internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, ChangeDecoder decoder, PipePosition stored, long slotLsn)
 {
     /// <summary>PostgreSQL sends each message alone. Waking up for each would cost more CPU time than decoding does.</summary>
     private static readonly TimeSpan Nap = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>How often the position is committed while only other tables change, or while a slow transaction arrives.</summary>
-    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
-
     private readonly StreamCursor _cursor = new(stored.Stream!.Value, slotLsn, source.Names);
     private LogicalReplicationConnection _connection = null!;
     private long _committedLsn = slotLsn;
-    private long _beganAt; // when the first message of the newest database transaction came
-    private int _transactions, _transactionsBefore; // those with records, in the open Kafka transaction and in the previous one
 
     /// <summary>Any thread may read it.</summary>
     public long CommittedLsn => Volatile.Read(ref _committedLsn);
 
-    /// <summary>A lone change is committed at once. Under load, the changes of up to 100 ms share the cost of a commit.</summary>
-    private TimeSpan CommitGap => TimeSpan.FromMilliseconds(Math.Clamp((_transactionsBefore - 1) * 5, 0, 100));
-
-    /// <summary>A database transaction that has only just begun is not split for the sake of the interval.</summary>
-    private bool IsOverdue =>
-        writer.SinceCommit >= IdleInterval && (!_cursor.IsInTransaction || source.Time.GetElapsedTime(_beganAt) >= IdleInterval);
+    private CommitTiming Timing => field ??= new(_cursor, source.Time, () => writer.SinceCommit);
 
     /// <param name="endLsn">Where to stop, or <see cref="long.MaxValue"/>.</param>
     public async Task RunAsync(long endLsn, CancellationToken cancellation)
@@ -94,14 +82,10 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
             _cursor.Pass(received);
             if (_cursor.ReadLsn >= endLsn) return false;
 
-            bool isBetweenTransactions = !_cursor.IsInTransaction;
-            bool hasRecords = writer.OpenBytes > 0;
-            bool isDue = hasRecords && isBetweenTransactions && writer.SinceCommit >= CommitGap;
-            bool isBusy = hasRecords && (isBetweenTransactions || _cursor.Changes > 100);
-            if (isDue || IsOverdue) await CommitAsync();
-            else if (isBusy) await Task.Delay(Nap, source.Time, cancellation);
-            else await next.WaitAsync(endLsn == long.MaxValue ? IdleInterval / 5 : 10 * Nap, source.Time, cancellation)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            TimeSpan longestWait = endLsn == long.MaxValue ? CommitTiming.IdleInterval / 5 : 10 * Nap;
+            if (Timing.IsDueWhileIdle(writer.OpenBytes)) await CommitAsync();
+            else if (Timing.IsBusy(writer.OpenBytes)) await Task.Delay(Nap, source.Time, cancellation);
+            else await next.WaitAsync(longestWait, source.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellation.ThrowIfCancellationRequested();
         }
     }
@@ -117,21 +101,19 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
                     return default;
                 }
 
-                // Only a transaction that is larger than a full Kafka transaction is split, or one that is very slow.
-                bool isHuge = writer.OpenBytes >= 2 * ChangeWriter.FullBytes;
-                if (isHuge || (_cursor.Changes % 16 == 15 && IsOverdue)) return SplitAsync(message);
+                if (Timing.IsDueBeforeChange(writer.OpenBytes)) return SplitAsync(message);
                 _cursor.CountChange();
                 return decoder.WriteAsync(message);
             case BeginMessage begin:
                 long time = (begin.TransactionCommitTimestamp - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
                 _cursor.Begin(new DatabaseCommit((long)(ulong)begin.TransactionFinalLsn, time));
-                _beganAt = source.Time.GetTimestamp();
+                Timing.OnDatabaseBegin();
                 decoder.Begin(begin);
                 return default;
             case CommitMessage commit:
                 _cursor.End((long)(ulong)commit.TransactionEndLsn);
-                if (_cursor.Changes > 0) _transactions++;
-                return writer.OpenBytes >= ChangeWriter.FullBytes || IsOverdue ? new(CommitAsync()) : default;
+                Timing.OnDatabaseCommit();
+                return Timing.IsDueAfterTransaction(writer.OpenBytes) ? new(CommitAsync()) : default;
             case RelationMessage relation:
                 decoder.OnDescribed(relation);
                 return default;
@@ -154,6 +136,6 @@ internal sealed class ChangeStream(SourceContext source, ChangeWriter writer, Ch
         _connection.SetReplicationStatus(new NpgsqlLogSequenceNumber((ulong)_cursor.ReadLsn));
         if (_cursor.ReadLsn > _committedLsn) source.Report.OnStep();
         Volatile.Write(ref _committedLsn, _cursor.ReadLsn);
-        (_transactionsBefore, _transactions) = (_transactions, 0);
+        Timing.OnKafkaCommit();
     }
 }

@@ -5,9 +5,9 @@ using Sluice.Pipes.Sinks;
 using Sluice.Testing;
 using Xunit;
 
-namespace Sluice.PipeTests;
+namespace Sluice.PipeTests.Sinks;
 
-/// <summary>When the loop of all sinks commits, and what.</summary>
+/// <summary>What a whole sink pipe commits, from its start to its end.</summary>
 public sealed class SinkLoopTests : IAsyncLifetime
 {
     private readonly CancellationTokenSource _stop = new();
@@ -16,13 +16,15 @@ public sealed class SinkLoopTests : IAsyncLifetime
     private TestCluster _cluster = null!;
     private KafkaClient _client = null!;
 
+    private PipeReport Report => field ??= new(_heard);
+
     /// <summary>What the user has heard. Only a very slow machine takes the cluster for unreachable.</summary>
     private IEnumerable<string> Warnings => _heard.Lines.Where(static line => line[0] == '!' && !line.Contains("the cluster"));
 
     public async ValueTask InitializeAsync()
     {
         _cluster = await TestCluster.StartAsync(static options => options.Topic("in"));
-        _client = _cluster.CreateClient();
+        _client = _cluster.CreateClient(static config => config.RetryBackoffMs = 5);
     }
 
     public async ValueTask DisposeAsync()
@@ -49,6 +51,16 @@ public sealed class SinkLoopTests : IAsyncLifetime
         Assert.Equal([">0 ", "0>1 large", "1>2 b"], _sink.Commits);
         TopicPartitionOffset copy = Assert.Single(await _cluster.Group("sluice-pipe.p").GetCommittedAsync());
         Assert.Equal((2, "to-memory"), (copy.Offset.Value, copy.Metadata));
+    }
+
+    [Fact]
+    public async Task A_topic_without_records_has_its_row_in_the_result()
+    {
+        await RunAsync();
+
+        Assert.Equal([new("in", Records: 0, DeadLetters: 0, Lag: 0)], Report.Topics);
+        Assert.Equal(-1, _sink.Positions[0].LeaderEpoch);
+        Assert.Empty(Warnings);
     }
 
     [Fact]
@@ -102,13 +114,13 @@ public sealed class SinkLoopTests : IAsyncLifetime
         await SendAsync(records.Split(' '));
         Task running = RunAsync(endsWhenCaughtUp: false);
 
-        await Until.TrueAsync(async () => running.IsCompleted
-            || (await _cluster.Group("sluice-pipe.p").GetCommittedAsync()).Any(static copy => GroupCopy.Read(copy.Metadata).IsBlocked));
+        await Until.TrueAsync(() => running.IsCompleted || Report.BlockedPartitions == 1);
         await _stop.CancelAsync();
         await running;
 
         Assert.Equal([">0 ", "0>1 a"], _sink.Commits);
         Assert.Contains("offset 1 of in-0", Assert.Single(Warnings));
+        Assert.True(GroupCopy.Read(Assert.Single(await _cluster.Group("sluice-pipe.p").GetCommittedAsync()).Metadata).IsBlocked);
     }
 
     [Fact]
@@ -129,7 +141,7 @@ public sealed class SinkLoopTests : IAsyncLifetime
 
     private async Task RunAsync(bool endsWhenCaughtUp = true, bool hasDeadLetters = false)
     {
-        var pipe = new PipeContext("p", new PipeReport(_heard), TimeProvider.System, _stop.Token)
+        var pipe = new PipeContext("p", Report, TimeProvider.System, _stop.Token)
         {
             IsDryRun = false, EndsWhenCaughtUp = endsWhenCaughtUp,
         };
