@@ -48,8 +48,22 @@ internal ref struct AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
 
     private Misfit? ReadScalar(AvroType type, AvroType? union)
     {
+        // Most values are plain strings and integers. A tree for each would be an allocation for each field of a sink's records.
+        bool mayNeedBranchName = union is not null && (WritesAvroEncoding || union.HasRivalScalars);
+        bool isPlain = type.Logical is null && !mayNeedBranchName;
+        if (isPlain && type.Kind == AvroKind.String)
+        {
+            ReadOnlySpan<byte> text = _input.ReadString();
+            if (_input.Problem is null) json.WriteStringValue(text);
+            return Failure;
+        }
         AvroScalar scalar = _input.ReadScalar(type);
         if (_input.Problem is not null) return Failure;
+        if (isPlain && type.Kind is AvroKind.Int or AvroKind.Long)
+        {
+            json.WriteNumberValue(scalar.Number);
+            return null;
+        }
         JsonTree value = WritesAvroEncoding ? AvroScalars.ShowUnderlying(type, scalar) : AvroScalars.Show(type, scalar);
         _budget.SpendOn(value.Text);
         bool isWrapped = WritesAvroEncoding ? union is not null && type.Kind != AvroKind.Null : CanBeMistaken(type, value, union);
