@@ -1,4 +1,7 @@
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Sluice.Serialization.Json;
 using Xunit;
 
 namespace Sluice.Tests.Client.Serialization;
@@ -29,6 +32,62 @@ public sealed class JsonGettersTests
     [Fact]
     public void A_setter_that_changes_the_field_of_an_earlier_getter_does_not_change_what_is_read() =>
         Assert.Equal(1, Read<Counting>("""{"version":1,"name":"a"}""").Version);
+
+    [Fact]
+    public void A_getter_is_tried_only_in_fields_that_can_hold_its_value_and_belong_to_no_other_member()
+    {
+        Assert.Equal("Count:_count Total:_spare Cents: Raw:_cents Bytes:_cents Thing:", FindPlaces<Scalars>());
+        Assert.Equal("Open:_open All:_open,_lines Last: Sorted:<Sorted>k__BackingField First:", FindPlaces<Collections>());
+
+        static string FindPlaces<T>()
+        {
+            var contracts = new JsonContracts(JsonSerializerOptions.Web, withFields: true);
+            return string.Join(' ', new JsonReadBack(contracts.Whole.GetTypeInfo<T>(), contracts).Unset
+                .Select(static getter => $"{getter.Member.Name}:{string.Join(',', getter.Fields.Select(static field => field.Name))}"));
+        }
+    }
+
+    [Fact]
+    public void A_computed_value_is_passed_over_unless_a_private_field_has_data_or_cannot_be_seen()
+    {
+        const string Json = """{"price":2,"total":9}""";
+        var blind = new JsonContracts(JsonSerializerOptions.Web, withFields: true) { SeesPrivateParts = false };
+
+        Assert.Equal((4, 7), (Read<Doubling>(Json).Total, Read<Deferring>(Json).Total));
+        Assert.Throws<KafkaException>(() => JsonSerializer.Deserialize<Doubling>(Json, blind.Reading));
+    }
+
+    [Fact]
+    public void A_field_that_two_getters_show_has_its_value_before_the_callback_of_the_application_runs() =>
+        Assert.Equal(5, Read<Twice>("""{"one":5,"other":5}""").Seen);
+
+    [Fact]
+    public void A_value_that_cannot_be_read_is_passed_over_only_if_the_object_has_it()
+    {
+        Assert.Equal(2, Read<OrdinaryClasses.Labelled>("""{"version":"v2"}""").Version);
+        AssertRefused<OrdinaryClasses.Labelled>("""{"version":"v3"}""", "Version");
+        Assert.Equal(new Circle(1), Read<Drawing>("""{"shape":{"radius":1}}""").Shape);
+        AssertRefused<Drawing>("""{"shape":{"radius":2}}""", "Shape");
+        AssertRefused<JsonReadBackTests.Counted>("""{"unit":5}""", "Unit");
+    }
+
+    [Fact]
+    public void Bad_data_in_a_member_without_a_setter_fails_as_it_would_with_one()
+    {
+        Assert.Equal(5, Read<Drawing>("""{"size":"5"}""").Size);
+        Assert.Throws<JsonException>(() => Read<Drawing>("""{"size":5}"""));
+        Assert.Throws<FormatException>(() => Read<Drawing>("""{"size":"large"}"""));
+        Assert.Throws<JsonException>(() => Read<Drawing>("""{"layer":"top"}"""));
+    }
+
+    [Fact]
+    public void Options_that_ignore_read_only_properties_read_those_that_a_condition_has_written()
+    {
+        SerdeRegistry serdes = new SerdeRegistry().UseJson(new JsonSerializerOptions { IgnoreReadOnlyProperties = true });
+        Conditional read = serdes.Get<Conditional>().FromText("""{"Id":1,"Other":2}""");
+
+        Assert.Equal((1, 0), (read.Id, read.Other));
+    }
 
     private static T Read<T>(string json) => new SerdeRegistry().Get<T>().Deserialize(Encoding.UTF8.GetBytes(json));
 
@@ -88,5 +147,98 @@ public sealed class JsonGettersTests
 
         public int Id { get; set; }
         public Dictionary<int, string>.ValueCollection Lines => _byId.Values;
+    }
+
+    internal sealed class Scalars(int id)
+    {
+        private readonly int _count = 1, _spare = 2;
+        private readonly long _cents = 3;
+        private readonly Uri _address = new("urn:a");
+        private long _size;
+
+        public int Id { get; } = id;
+        [JsonIgnore]
+        public int Secret { get; set; }
+        public string Size { get => $"{_size}"; set => _size = value.Length; }
+        public int Count => _count + 1;
+        public int Total => _spare * 2;
+        public string Cents => $"{_cents}";
+        public long Raw => _cents + 1;
+        public long Bytes => _size + 1;
+        public object Thing => _address;
+    }
+
+    internal sealed class Collections
+    {
+        private readonly List<int> _open = [], _lines = [];
+        private List<long> _items = [];
+
+        public List<long> Items { get => [.. _items.Order()]; set => _items = value; }
+        public List<int> Open => _open.FindAll(int.IsPositive);
+        public IEnumerable<int> All => _open.Concat(_lines);
+        public IEnumerable<long> Last => _items.TakeLast(1);
+        public List<string> Sorted { get => [.. field.Order()]; } = [];
+        public IEnumerable<string> First => Sorted.Take(1);
+    }
+
+    internal sealed class Doubling
+    {
+        [JsonInclude]
+        public int Price = 1;
+
+        public int Total => 2 * Price;
+    }
+
+    internal sealed class Deferring
+    {
+        private readonly Lazy<int> _total = new(7);
+
+        [JsonIgnore]
+        private readonly int _spare = 1;
+
+        public int Price { get; set; }
+        public int Total => _total.Value;
+
+        public int Peek() => _spare;
+    }
+
+    internal sealed class Twice : IJsonOnDeserialized
+    {
+        private readonly int _raw = 1;
+
+        public int One => _raw;
+        public int Other => _raw;
+        [JsonIgnore]
+        public int Seen { get; set; }
+
+        public void OnDeserialized() => Seen = _raw;
+    }
+
+    internal interface IShape;
+
+    internal sealed record Circle(int Radius) : IShape;
+
+    internal sealed class Drawing
+    {
+        public IShape Shape { get; } = new Circle(1);
+        [JsonConverter(typeof(Digits))]
+        public int Size { get; }
+        public int Layer { get; }
+    }
+
+    internal sealed class Digits : JsonConverter<int>
+    {
+        public override int Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            int.Parse(reader.GetString()!, provider: null);
+
+        public override void Write(Utf8JsonWriter writer, int value, JsonSerializerOptions options) => writer.WriteStringValue($"{value}");
+    }
+
+    internal sealed class Conditional
+    {
+        public int Id { get; }
+        public int Other { get; }
+
+        public bool ShouldSerializeId() => Id > 0;
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 
 namespace Sluice.Tests.Client.Serialization;
 
@@ -19,4 +20,8 @@ internal static class SerdeExtensions
     public static T Deserialize<T>(this ISerde<T> serde, params byte[] data) => serde.Deserialize(data, isNull: false, Value);
 
     public static T DeserializeNull<T>(this ISerde<T> serde) => serde.Deserialize(default, isNull: true, Value);
+
+    public static string ToText<T>(this ISerde<T> serde, T data) => Encoding.UTF8.GetString(serde.Serialize(data));
+
+    public static T FromText<T>(this ISerde<T> serde, string text) => serde.Deserialize(Encoding.UTF8.GetBytes(text));
 }

@@ -214,6 +214,7 @@ internal sealed class JsonReadBack
         }
         else if (!isPopulated || property.PropertyType.IsValueType || ofValue?.Kind == JsonTypeInfoKind.None)
         {
+            if (member.IsCertain) _mustMatch = [.. _mustMatch, member]; // It has data, so a value that can't be read must be there already.
             _contract.Properties[_contract.Properties.IndexOf(property)] =
                 JsonDetour.CreateProperty(_contract, property.Name, JsonMetadataServices.JsonElementConverter, get: null, TakeJson);
         }
@@ -250,8 +251,7 @@ internal sealed class JsonReadBack
     /// <summary>Collections come first, because a lazy sum keeps its result. Of these the longest comes last, to win its field.</summary>
     private void Settle(object owner, Values values)
     {
-        object?[] before = [];
-        Succeeds(() => (before = ReadOthers()) is not null);
+        object?[] before = GetOrNull(ReadOthers) as object?[] ?? [];
         for (int round = 0, stored = 1; round < MaxRounds && stored > 0; round++)
         {
             stored = values.OrderBy(static one => CopyItems(one.Value)?.Length ?? int.MaxValue)
