@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Sluice.Serialization.Json;
 
@@ -74,6 +75,10 @@ internal sealed class RowChangeSerde<T>(ISerde<T> rows) : ISerde<Change<T>>
     private static void RequireNothing(JsonTypeInfo contract)
     {
         foreach (JsonPropertyInfo member in contract.Properties) member.IsRequired = false;
+        // A column that the class doesn't have is no sign that a missing one was renamed.
+        bool allowsUnknown = contract.Options.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
+        if (allowsUnknown && contract.Type == typeof(T) && contract.Kind == JsonTypeInfoKind.Object)
+            contract.UnmappedMemberHandling ??= JsonUnmappedMemberHandling.Skip;
     }
 
     /// <summary>The placeholder is a string whatever the column's type, so it is left out for the members that can't take one.</summary>
