@@ -98,10 +98,10 @@ public sealed class InjectedFaultTests : IAsyncLifetime
     [Fact]
     public async Task A_delayed_request_waits_for_the_clock_of_the_cluster()
     {
-        _cluster.Faults.On(ApiKey.Produce).ToBroker(_leader.Id).FromClient("shop").Delay(TimeSpan.FromSeconds(20));
+        _cluster.Faults.On(ApiKey.Produce).ToBroker(_leader.Id).FromClient("shop").Delay(TimeSpan.FromSeconds(5));
         long start = _cluster.Time.GetTimestamp();
         await AdvanceUntilAsync(SendAsync("second"));
-        Assert.True(_cluster.Time.GetElapsedTime(start) >= TimeSpan.FromSeconds(20));
+        Assert.True(_cluster.Time.GetElapsedTime(start) >= TimeSpan.FromSeconds(5));
     }
 
     [Fact]

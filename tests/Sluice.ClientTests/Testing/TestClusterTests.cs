@@ -120,7 +120,7 @@ public sealed class TestClusterTests
         await client.Admin.CreateTopicAsync("events", 1, configs: configs, cancellationToken: Token);
         await client.ProduceAsync("events", "old", cancellationToken: Token);
 
-        await cluster.AdvanceAsync(TimeSpan.FromMinutes(10), Token);
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(2), Token);
         Assert.Empty(await cluster.Topic("events").ReadAsync<string>(Token));
     }
 
@@ -135,7 +135,7 @@ public sealed class TestClusterTests
         await group.WaitForMembersAsync(1, cancellationToken: Token);
         string member = (await client.Admin.DescribeGroupAsync("shipping", Token)).Members[0].Id;
 
-        await cluster.AdvanceAsync(TimeSpan.FromMinutes(2), Token);
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(1), Token); // A session lasts 45 seconds.
         await client.ProduceAsync("orders", "paid", cancellationToken: Token);
         await cluster.AdvanceAsync(TimeSpan.FromSeconds(10), Token);
         await group.WaitForLagAsync(cancellationToken: Token);

@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Consuming;
@@ -19,6 +19,7 @@ public sealed class BrokerFetcherTests : IAsyncDisposable
     private readonly FakeBroker _broker = new(("t", 1));
     private readonly Assignment _assignment = new(1 << 20);
     private readonly AssignedPartition _partition = new(Id, 5);
+    private readonly RecordedLog _log = new(LogLevel.Warning);
     private readonly ClientRuntime _runtime;
     private readonly BrokerConnections _connections;
     private readonly ClusterMetadata _metadata;
@@ -27,7 +28,7 @@ public sealed class BrokerFetcherTests : IAsyncDisposable
     public BrokerFetcherTests()
     {
         var settings = new ConsumerSettings { BootstrapServers = [Address] };
-        _runtime = new ClientRuntime(settings, TimeProvider.System, NullLoggerFactory.Instance, _broker.DialAsync);
+        _runtime = new ClientRuntime(settings, TimeProvider.System, _log, _broker.DialAsync);
         _connections = new BrokerConnections(_runtime);
         _metadata = new ClusterMetadata(_runtime, _connections);
         _fetcher = new BrokerFetcher(settings, _runtime, _metadata, _connections, _assignment);
@@ -36,6 +37,7 @@ public sealed class BrokerFetcherTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _log.Dispose();
         _metadata.Dispose();
         await _connections.DisposeAsync();
     }
@@ -65,7 +67,7 @@ public sealed class BrokerFetcherTests : IAsyncDisposable
         Assert.Equal(5, _partition.FetchOffset);
         _partition.DoubtedUntil = TimeSpan.Zero;
         await FetchAsync(response, lastEpoch: 7);
-        Assert.Equal((OffsetReset.Beginning, 5), (_partition.SoughtTimestamp, _partition.RefusedOffset));
+        Assert.Equal((OffsetReset.Beginning, 5, 1), (_partition.SoughtTimestamp, _partition.RefusedOffset, _partition.Resets));
     }
 
     [Fact]
@@ -99,6 +101,27 @@ public sealed class BrokerFetcherTests : IAsyncDisposable
     {
         await FetchAsync(new FetchResponse());
         Assert.True(_partition.IsTopicConfirmed);
+    }
+
+    [Theory]
+    [InlineData(6, 6)]
+    [InlineData(0, 0)]
+    [InlineData(-1, 9)]
+    public async Task A_partition_can_be_read_up_to_its_last_stable_offset_if_the_broker_tells_one(long lastStable, long end)
+    {
+        var partition = new FetchResponsePartition { HighWatermark = 9, LastStableOffset = lastStable };
+        await FetchAsync(new FetchResponse { Responses = [new FetchResponseTopic { Topic = "t", Partitions = [partition] }] });
+        Assert.Equal(end, _partition.ReadableEnd);
+    }
+
+    [Theory]
+    [InlineData(2, "t-0 was truncated. The consumer goes back from offset 5 to 2.")]
+    [InlineData(5, null)]
+    public async Task A_consumer_forgets_an_epoch_that_has_diverged_and_logs_only_if_it_goes_back(long endOfEpoch, string? logged)
+    {
+        var partition = new FetchResponsePartition { DivergingEpoch = new() { Epoch = 0, EndOffset = endOfEpoch } };
+        await FetchAsync(new FetchResponse { Responses = [new() { Topic = "t", Partitions = [partition] }] }, lastEpoch: 1);
+        Assert.Equal((endOfEpoch, -1, logged), (_partition.FetchOffset, _partition.LastEpoch, _log.Lines.SingleOrDefault()));
     }
 
     private async Task FetchAsync(FetchResponse response, int lastEpoch = -1)

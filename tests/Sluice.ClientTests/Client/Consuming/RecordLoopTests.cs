@@ -1,3 +1,4 @@
+using Sluice.Consuming;
 using Sluice.Protocol.Records;
 using Xunit;
 
@@ -17,6 +18,29 @@ public sealed class RecordLoopTests
         Assert.Equal("a", _fixture.Value);
         Assert.False(await _fixture.TryMoveAsync(Token));
         Assert.Equal(1, _fixture.Partition.Processed);
+    }
+
+    [Fact]
+    public async Task Records_that_were_handed_out_are_uncommitted_and_the_position_has_their_epoch()
+    {
+        _fixture.Fetch(0, "a", "b", "c", "d");
+
+        Assert.Equal(3, await _fixture.Loop.ReadManyAsync(new ConsumeResult<string, string>[3], Token, Token));
+
+        UncommittedRecords records = _fixture.Partition.Uncommitted;
+        Assert.Equal((0, 3, 3), (records.First, records.End, _fixture.Partition.PositionEpoch));
+    }
+
+    [Fact]
+    public async Task A_loop_that_goes_back_to_a_record_claims_no_epoch_for_the_one_before()
+    {
+        _fixture.Fetch(0, "a");
+        await _fixture.Loop.MoveNextAsync(Token);
+        Assert.Equal(3, _fixture.Partition.PositionEpoch);
+
+        _fixture.Assignment.Rewind(_fixture.Partition);
+
+        Assert.Equal((0, -1), (_fixture.Partition.FetchOffset, _fixture.Partition.LastEpoch));
     }
 
     [Fact]

@@ -60,6 +60,16 @@ public sealed class UncommittedRecordsTests
         bool Passes(ComputedOffsets offsets) => offsets.OldestTick < abort && abort <= offsets.NewestTick;
     }
 
+    [Fact]
+    public void A_partition_that_starts_anew_has_no_uncommitted_records_and_no_epoch()
+    {
+        Read(partition: 0, upTo: 5);
+
+        Find(0).StartAtTimestamp(1000);
+
+        Assert.Equal((true, -1), (Find(0).Uncommitted.IsEmpty, Find(0).LastEpoch));
+    }
+
     private AssignedPartition Find(int partition) => _assignment.Read(all => all[new("t", partition)]);
 
     private ComputedOffsets Compute(int partition, long next) => new([new("t", partition, next)], new("g"), _assignment);

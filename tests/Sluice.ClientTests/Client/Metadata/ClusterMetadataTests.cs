@@ -152,6 +152,30 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
             select topic.Name);
     }
 
+    [Fact]
+    public async Task The_topics_of_a_request_that_has_failed_are_in_the_next_one_and_may_still_be_created()
+    {
+        _broker.On<MetadataRequest>(ApiKey.Metadata, static _ => throw new IOException("The broker hangs up."));
+        await Assert.ThrowsAnyAsync<KafkaException>(() => _metadata.RefreshAsync("t"));
+        _broker.On<MetadataRequest>(ApiKey.Metadata, _broker.Describe);
+
+        await _metadata.RefreshAsync();
+
+        MetadataRequest last = _broker.Requests.OfType<MetadataRequest>().Last();
+        Assert.Equal(("t", true), (Assert.Single(last.Topics!).Name, last.AllowAutoTopicCreation));
+    }
+
+    [Fact]
+    public async Task A_request_for_no_topic_or_about_a_late_leader_may_create_nothing()
+    {
+        var role = new ReplicaRole(_metadata, new("late", 1), [new("t", 0)]) { IsRepeatable = true };
+
+        await _metadata.RefreshAsync();
+
+        Assert.True(await role.IsReplacedAsync(CancellationToken.None));
+        Assert.Equal([false, false], _broker.Requests.OfType<MetadataRequest>().Select(static one => one.AllowAutoTopicCreation));
+    }
+
     private static MetadataResponse Describe(ErrorCode error) => new()
     {
         Brokers = [new MetadataResponseBroker { NodeId = 1, Host = "broker", Port = 1 }],

@@ -86,6 +86,17 @@ public sealed class UnobservedFailuresTests
         Assert.Equal((isReported ? 1 : 0, 0), (_runtime.Losses.Totals.Undelivered, _failures.Count));
     }
 
+    [Fact]
+    public void A_task_that_is_still_ignored_after_a_second_is_reported()
+    {
+        _failures.Watch("t", new IOException("broken"), isIgnored: static () => true);
+
+        _clock.Advance(TimeSpan.FromMilliseconds(999));
+        Assert.Empty(_logged);
+        _clock.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal([Line("t", 1, "broken")], _logged);
+    }
+
     private static ProduceException Fail(ErrorCode code) => new(new Error(code, "", $"{code}"));
 
     private static string Line(string topic, int total, string reason) =>

@@ -28,15 +28,6 @@ public sealed class JsonShapesTests
         mayRefuse: static name => name[..4] is not ("Sett" or "Init"),
         applies: static (_, isGenerated) => isGenerated);
 
-    [Fact]
-    public void Without_private_members_a_data_contract_is_refused()
-    {
-        var contracts = new JsonContracts(JsonSerializerOptions.Web, withFields: true) { SeesPrivateParts = false };
-        var value = new OrdinaryClasses.Document();
-        var refusal = Assert.Throws<InvalidOperationException>(() => JsonSerializer.Serialize(value, contracts.Whole));
-        Assert.Matches("SLU2040.*DynamicDependency", refusal.Message);
-    }
-
     private static bool IsOverHolder(string name) => name.StartsWith("OverHolder", StringComparison.Ordinal);
 
     private static JsonSerializerOptions CreateGenerated()

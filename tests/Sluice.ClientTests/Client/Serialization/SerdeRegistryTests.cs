@@ -11,6 +11,19 @@ public sealed class SerdeRegistryTests
     private static readonly Order Sample = new("o-1", 9.5m);
 
     [Fact]
+    public void Further_names_of_a_type_can_be_added_only_before_the_registry_is_used()
+    {
+        var serdes = new SerdeRegistry();
+        Assert.Throws<ArgumentNullException>("names", () => serdes.AcceptEventTypes<Order>(null!));
+        serdes.Get<string>();
+        Assert.Throws<InvalidOperationException>(() => serdes.AcceptEventTypes<Order>("placed"));
+    }
+
+    [Fact]
+    public void A_type_that_can_hold_any_event_has_no_check() => Assert.All(
+        [new SerdeRegistry().CreateEventTypeCheck<ISerde<int>>(), new SerdeRegistry().CreateEventTypeCheck<GroupKind>()], Assert.Null);
+
+    [Fact]
     public void Other_types_are_written_as_JSON()
     {
         ISerde<Order> serde = new SerdeRegistry().Get<Order>();

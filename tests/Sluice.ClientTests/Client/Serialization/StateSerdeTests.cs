@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.ObjectModel;
 using System.Numerics;
 using System.Runtime.Serialization;
 using System.Text;
@@ -38,10 +39,66 @@ public sealed class StateSerdeTests
     }
 
     [Fact]
+    public void A_part_that_values_are_sure_to_have_must_be_readable()
+    {
+        Assert.Matches("IComparable can't be created", Create<Initialized>().FindProblem());
+        Assert.Matches("IComparable can't be created", FindProblem(new Box<Box<IComparable>>(new(1))));
+        Assert.Matches("BigInteger would lose", Create<Box<BigInteger>>().FindProblem());
+        Assert.Matches("can't be created", Create<ArraySegment<long>>().FindProblem());
+        Assert.Null(FindProblem(new Box<List<IComparable>>([])));
+        Assert.Null(Create<ReadOnlyCollection<long>>().FindProblem());
+        Assert.Null(FindProblem(new Bag()));
+    }
+
+    [Fact]
+    public void A_part_that_would_be_read_without_its_data_is_found_even_if_the_seed_lacks_it()
+    {
+        Assert.Matches("field _total", FindProblem(new Box<Counting>(null)));
+        Assert.Matches("field _total", FindProblem(new Owning()));
+        Assert.Matches("field _total", FindProblem(new Listing()));
+        Assert.Matches("would be empty", FindProblem(new Box<PriorityQueue<long, long>>(null)));
+    }
+
+    [Fact]
+    public void A_private_field_is_no_problem_if_it_never_changes_or_a_member_may_restore_it()
+    {
+        Assert.Null(FindProblem(new Viewing()));
+        Assert.Null(FindProblem(new Parsing()));
+    }
+
+    [Fact]
+    public void An_optional_part_that_cannot_be_read_is_refused_once_it_occurs()
+    {
+        StateSerde<Optional> serde = Create<Optional>();
+
+        Assert.Equal("""{"k":null}""", serde.ToText(new(null)));
+        Assert.Matches("SLU2040.*can't be created", Assert.Throws<InvalidOperationException>(() => serde.Serialize(new(1))).Message);
+        Assert.Equal("SLU2043", Assert.Throws<KafkaException>(() => serde.FromText("""{"k":1}""")).Error.Id);
+    }
+
+    [Fact]
+    public void A_part_that_is_only_computed_need_not_be_readable()
+    {
+        Assert.Null(FindProblem(new Computing()));
+        Assert.Equal("""{"id":0,"key":0,"view":{"count":0}}""", Create<Computing>().ToText(new()));
+    }
+
+    [Fact]
+    public void Plain_JSON_is_known_to_fail_only_if_a_part_that_all_values_have_cannot_be_written()
+    {
+        Assert.Matches("BigInteger would lose", Create<List<BigInteger>>().FindPlainProblem());
+        Assert.Null(Create<Box<List<BigInteger>>>().FindPlainProblem());
+        Assert.Null(Create<Initialized>().FindPlainProblem());
+    }
+
+    [Fact]
     public void A_collection_gets_the_comparer_of_its_seed_or_of_its_initializer()
     {
-        Assert.Equal([9, 1], Create<SortedSet<long>>().WithSeed(new(Descending)).Deserialize([.. "[1,9]"u8]));
-        Assert.Equal([9, 1], Create<Board>().Deserialize([.. """{"best":[1,9]}"""u8]).Best);
+        StateSerde<SortedSet<long>> seeded = Create<SortedSet<long>>().WithSeed(new(Descending));
+        StateSerde<Board> initialized = Create<Board>();
+
+        Assert.Equal("[9,1]", seeded.ToText(seeded.FromText("[1,9]")));
+        Assert.Equal("""{"best":[9,1]}""", initialized.ToText(initialized.FromText("""{"best":[1,9]}""")));
     }
 
     [Fact]
@@ -85,8 +142,12 @@ public sealed class StateSerdeTests
     private sealed class Counting
     {
         private long _total;
+        private int _count;
 
-        public int Count { get; set; }
+        public int Count { get => _count; set => _count = Math.Max(value, 0); }
+
+        [JsonIgnore]
+        public int Local { get; set; }
 
         public long Add() => ++_total;
     }
@@ -101,7 +162,54 @@ public sealed class StateSerdeTests
 
         public int Count { get; set; }
 
+        public long Total => _total + 1;
+
         public long Add() => ++_total + ++_last;
+    }
+
+    private sealed class Initialized
+    {
+        public IComparable Key { get; set; } = 1;
+    }
+
+    private sealed record Optional([property: Newtonsoft.Json.JsonProperty("k")] IComparable? Key);
+
+    private sealed class Bag : List<long>;
+
+    private sealed class Owning
+    {
+        public Counting Part { get; } = new();
+    }
+
+    [JsonDerivedType(typeof(Listed), "listed")]
+    private record Listing;
+
+    private sealed record Listed(Counting Part) : Listing;
+
+    private sealed class Computing
+    {
+        public int Id { get; }
+
+        public IComparable Key => Id;
+
+        public Counting View => new() { Count = Id };
+    }
+
+    private sealed class Viewing
+    {
+        private readonly List<long> _lines = [];
+        private readonly long _limit = 5;
+
+        public IReadOnlyList<long> Lines => _lines;
+
+        public bool IsFull() => _lines.Count >= _limit;
+    }
+
+    private sealed class Parsing
+    {
+        private long _total;
+
+        public string Text { get => $"{_total}"; set => _total = long.Parse(value, provider: null); }
     }
 
     [DataContract]

@@ -8,6 +8,18 @@ public sealed class AdministrationTests : ClusterTest
     private IAdminClient Admin => Kafka.Admin;
 
     [Fact]
+    public async Task Dead_letters_stay_in_a_new_topic_and_in_one_that_has_no_retention_of_its_own()
+    {
+        foreach (string topic in (string[])["dlq.new", "dlq.old"])
+        {
+            if (topic == "dlq.old") await Admin.CreateTopicAsync(topic, 1, cancellationToken: Token);
+            await Admin.EnableDeadLettersAsync("g", topic, cancellationToken: Token);
+            await WaitUntilAsync(
+                async () => (await Admin.DescribeConfigAsync(ConfigTarget.Topic(topic), Token))["retention.ms"].Value == "-1");
+        }
+    }
+
+    [Fact]
     public async Task A_setting_of_a_topic_can_be_changed_and_reset()
     {
         var target = ConfigTarget.Topic(Topic);

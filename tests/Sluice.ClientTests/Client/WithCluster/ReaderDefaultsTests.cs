@@ -32,7 +32,7 @@ public sealed class ReaderDefaultsTests : ClusterTest
     {
         await WriteAsync("0", "1", "2", "3", "4");
         await Kafka.Admin.DeleteRecordsAsync([new TopicPartitionOffset(Topic, 0, 3)], Token);
-        using var log = new ErrorLog();
+        using var log = new RecordedLog(LogLevel.Error);
         await using KafkaClient kafka = CreateClient(log);
         ConcurrentQueue<(TopicPartitionOffset, long)> told = [];
         await using var consumer = kafka.CreateConsumer<string, string>(
@@ -191,7 +191,7 @@ public sealed class ReaderDefaultsTests : ClusterTest
     [Fact]
     public async Task The_failure_of_a_discarded_task_is_an_error_in_the_log_and_that_of_an_awaited_one_is_not()
     {
-        using var log = new ErrorLog();
+        using var log = new RecordedLog(LogLevel.Error);
         await using KafkaClient kafka = CreateClient(log);
         var producer = kafka.CreateProducer<string, string>();
         Cluster.Faults.On(ApiKey.Produce).Times(int.MaxValue).FailWith(ErrorCode.InvalidRecord);
@@ -211,7 +211,7 @@ public sealed class ReaderDefaultsTests : ClusterTest
     [Fact]
     public async Task A_failure_that_nobody_awaits_is_an_error_in_the_log_before_any_flush()
     {
-        using var log = new ErrorLog();
+        using var log = new RecordedLog(LogLevel.Error);
         await using KafkaClient kafka = CreateClient(log);
         var producer = kafka.CreateProducer<string, string>();
         Cluster.Faults.On(ApiKey.Produce).FailWith(ErrorCode.InvalidRecord);
@@ -242,27 +242,6 @@ public sealed class ReaderDefaultsTests : ClusterTest
             members.ToDictionary(static member => member.MemberId, _ => new AssignorResult([only]));
 
         public void OnAssignment(AssignorResult assignment)
-        {
-        }
-    }
-
-    private sealed class ErrorLog : ILoggerFactory, ILogger
-    {
-        public ConcurrentQueue<string> Lines { get; } = new();
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Error;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Lines.Enqueue(formatter(state, exception));
-
-        public void Dispose()
         {
         }
     }

@@ -122,7 +122,7 @@ internal sealed class FakeBroker
         return (key, version, correlationId, request);
     }
 
-    private MetadataResponse Describe(MetadataRequest request) => new()
+    public MetadataResponse Describe(MetadataRequest request) => new()
     {
         Brokers = [new MetadataResponseBroker { NodeId = 1, Host = "broker", Port = 1 }],
         Topics =

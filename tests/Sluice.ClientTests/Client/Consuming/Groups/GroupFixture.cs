@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Configuration;
 using Sluice.Connections;
+using Sluice.Consuming;
 using Sluice.Consuming.Groups;
 using Sluice.Metadata;
 using Xunit;
@@ -17,7 +18,7 @@ internal sealed class GroupFixture : IAsyncDisposable
     private readonly ConsumerSettings _settings;
     private IGroupMembership? _membership;
 
-    public GroupFixture(FakeBroker broker, Func<ConsumerSettings, ConsumerSettings>? change = null)
+    public GroupFixture(FakeBroker broker, Func<ConsumerSettings, ConsumerSettings>? change = null, TimeProvider? time = null)
     {
         var settings = new ConsumerSettings
         {
@@ -29,7 +30,7 @@ internal sealed class GroupFixture : IAsyncDisposable
             ReconnectBackoff = TimeSpan.FromMilliseconds(1),
         };
         _settings = change?.Invoke(settings) ?? settings;
-        _runtime = new ClientRuntime(_settings, TimeProvider.System, NullLoggerFactory.Instance, broker.DialAsync);
+        _runtime = new ClientRuntime(_settings, time ?? TimeProvider.System, NullLoggerFactory.Instance, broker.DialAsync);
         _connections = new BrokerConnections(_runtime);
         _metadata = new ClusterMetadata(_runtime, _connections);
         _coordinator = new GroupCoordinator(_runtime, _metadata, _connections, "g");
@@ -44,8 +45,13 @@ internal sealed class GroupFixture : IAsyncDisposable
     public IGroupMembership Membership => _membership!;
 
     /// <summary>Starts to keep the consumer in the group.</summary>
-    public void Join(params string[] topics) => _membership = GroupMemberships.Create(
-        _settings, _runtime, _metadata, _connections, _coordinator, Consumer, new GroupSubscription(topics));
+    public void Join(params string[] topics) => Join(new GroupSubscription(topics));
+
+    public void Join(GroupSubscription subscription) =>
+        _membership = GroupMemberships.Create(_settings, _runtime, _metadata, _connections, _coordinator, Consumer, subscription);
+
+    public GroupTopics CreateTopics(SeenTopics seen) =>
+        new(_runtime, _settings, _metadata, _connections, _coordinator.Retries) { Seen = seen };
 
     public Task CommitAsync(
         Func<ConsumerGroupMetadata> findMember, IReadOnlyCollection<TopicPartitionOffset> offsets, CancellationToken cancellationToken) =>
