@@ -118,8 +118,10 @@ public sealed class MissingTopicTests
 
         ConsumerSettings Change(ConsumerSettings settings) => settings with
         {
-            GroupProtocol = protocol, HeartbeatInterval = TimeSpan.FromSeconds(3),
-            RetryBackoffMax = TimeSpan.FromMilliseconds(500), MetadataMaxAge = TimeSpan.FromSeconds(5),
+            GroupProtocol = protocol,
+            HeartbeatInterval = TimeSpan.FromSeconds(3),
+            RetryBackoffMax = TimeSpan.FromMilliseconds(500),
+            MetadataMaxAge = TimeSpan.FromSeconds(5),
         };
     }
 }
