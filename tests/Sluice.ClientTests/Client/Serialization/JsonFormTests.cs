@@ -13,7 +13,9 @@ namespace Sluice.Tests.Client.Serialization;
 /// <summary>What each form of JSON makes of the attributes of Newtonsoft.Json and of data contracts.</summary>
 public sealed class JsonFormTests
 {
-    private static readonly JsonContracts Keys = new(Web, withFields: true, JsonForm.Plain), Values = Keys.In(JsonForm.Named);
+    private readonly JsonContracts _keys = new(Web, withFields: true, JsonForm.Plain);
+
+    private JsonContracts Values => _keys.In(JsonForm.Named);
 
     [Fact]
     public void Names_texts_and_omissions_count_only_in_the_forms_that_rename()
@@ -96,7 +98,7 @@ public sealed class JsonFormTests
         AssertMisnamed<ForeignAttributesTests.Swapped>("""{"title":"t","name":"n"}""");
         AssertMisnamed<ForeignAttributesTests.Shadowed>("""{"atMs":5,"at":6}""");
 
-        static void AssertMisnamed<T>(string json) =>
+        void AssertMisnamed<T>(string json) =>
             Assert.Matches("must be \"[a-z]+\" here", Assert.Throws<System.Text.Json.JsonException>(() => Read<T>(json)).Message);
     }
 
@@ -107,7 +109,7 @@ public sealed class JsonFormTests
         Assert.False(Values.ChangesNothing(Values.Whole.GetTypeInfo<Tuple<object>>()));
     }
 
-    private static T Read<T>(string json) => System.Text.Json.JsonSerializer.Deserialize<T>(json, Values.Reading)!;
+    private T Read<T>(string json) => System.Text.Json.JsonSerializer.Deserialize<T>(json, Values.Reading)!;
 
     private static string Write<T>(T value, JsonContracts contracts)
     {
@@ -118,10 +120,10 @@ public sealed class JsonFormTests
     }
 
     /// <summary>Returns the JSON, or else the id of the error, for each form.</summary>
-    private static string[] WriteInAllForms<T>(T value) => Array.ConvertAll(Enum.GetValues<JsonForm>(), form =>
-        Record.Exception(() => Write(value, Keys.In(form)))?.Message[..7] ?? Write(value, Keys.In(form)));
+    private string[] WriteInAllForms<T>(T value) => Array.ConvertAll(Enum.GetValues<JsonForm>(), form =>
+        Record.Exception(() => Write(value, _keys.In(form)))?.Message[..7] ?? Write(value, _keys.In(form)));
 
-    private static void AssertRefused<T>(string reason, T value) =>
+    private void AssertRefused<T>(string reason, T value) =>
         Assert.Contains(reason, Assert.Throws<InvalidOperationException>(() => Write(value, Values)).Message, StringComparison.Ordinal);
 
     [JsonConverter(typeof(StringEnumConverter))]

@@ -12,7 +12,7 @@ public sealed class JsonReadingTests
     // The translator copies a record, so what it allocates stands out if the record ends with these spaces.
     private const int PaddingBytes = 20_000;
 
-    private static readonly SerdeRegistry Lenient = new SerdeRegistry().UseJson(new JsonSerializerOptions(JsonSerializerOptions.Web)
+    private readonly SerdeRegistry _serdes = new SerdeRegistry().UseJson(new JsonSerializerOptions(JsonSerializerOptions.Web)
     {
         ReadCommentHandling = JsonCommentHandling.Skip,
         AllowTrailingCommas = true,
@@ -20,7 +20,7 @@ public sealed class JsonReadingTests
 
     [Fact]
     public void JSON_that_has_only_known_members_is_not_translated_although_the_scanner_would_doubt_it() =>
-        Assert.Equal(0, CountTranslated(Lenient.Get<Link>(), """{"address":"http://a","day":1}""", times: 3));
+        Assert.Equal(0, CountTranslated(_serdes.Get<Link>(), """{"address":"http://a","day":1}""", times: 3));
 
     [Fact]
     public void After_a_foreign_record_a_hundred_are_translated_without_a_first_try()
@@ -48,15 +48,15 @@ public sealed class JsonReadingTests
     [Fact]
     public void A_subclass_has_its_number_and_refuses_that_of_a_sibling()
     {
-        Assert.Equal("""{"$type":3,"amount":5}""", Lenient.Get<Fee>().ToText(new(5)));
-        Assert.Matches("^SLU2049", Assert.Throws<JsonException>(() => Lenient.Get<Refund>().FromText("""{"$type":2}""")).Message);
+        Assert.Equal("""{"$type":3,"amount":5}""", _serdes.Get<Fee>().ToText(new(5)));
+        Assert.Matches("^SLU2049", Assert.Throws<JsonException>(() => _serdes.Get<Refund>().FromText("""{"$type":2}""")).Message);
     }
 
     [Fact]
     public void A_subclass_gets_no_name_within_another_value_or_if_it_has_such_a_member_itself()
     {
-        Assert.Equal("""[{"amount":5}]""", Lenient.Get<IBooked[]>().ToText([new Refund(5)]));
-        Assert.Equal("""{"kind":"own"}""", Lenient.Get<Kinded>().ToText(new("own")));
+        Assert.Equal("""[{"amount":5}]""", _serdes.Get<IBooked[]>().ToText([new Refund(5)]));
+        Assert.Equal("""{"kind":"own"}""", _serdes.Get<Kinded>().ToText(new("own")));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class JsonReadingTests
         Assert.Equal("""{"address":"a","day":0}""", serde.ToText(serde.FromText("""{"address":"a","weekday":1}""")));
     }
 
-    private static Payment ReadPayment(string header, string json) => Lenient.Get<Payment>().Deserialize(
+    private Payment ReadPayment(string header, string json) => _serdes.Get<Payment>().Deserialize(
         Encoding.UTF8.GetBytes(json), isNull: false, SerdeExtensions.Value with { Headers = new Headers().Add("event-type", header) });
 
     /// <summary>Reads the JSON once to create the contracts, and then counts.</summary>
