@@ -123,9 +123,13 @@ public sealed class BackupCommandTests : IAsyncLifetime
         ProgramResult result = Run("restore", settings, "--standalone");
 
         Assert.Equal(flag is null ? ExitCode.Ok : ExitCode.Failed, result.ExitCode);
-        if (flag is null) return;
-        Assert.Contains(flag, result.Error, StringComparison.Ordinal);
-        Assert.Equal(ExitCode.Ok, Run("restore", settings, "--standalone", flag).ExitCode);
+        if (flag is not null)
+        {
+            Assert.Contains(flag, result.Error, StringComparison.Ordinal);
+            result = Run("restore", settings, "--standalone", flag);
+        }
+        bool announcesRetention = result.Error.Contains("stay for a whole retention.ms", StringComparison.Ordinal);
+        Assert.Equal((ExitCode.Ok, flag != "--keep-old-records"), (result.ExitCode, announcesRetention));
     }
 
     [Fact]

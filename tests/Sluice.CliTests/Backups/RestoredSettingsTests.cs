@@ -57,6 +57,7 @@ public sealed class RestoredSettingsTests
     [Theory]
     [InlineData("", true, "log.retention.ms=-1")]
     [InlineData("log.retention.bytes=5", true, "log.retention.ms=-1 log.retention.bytes=-1")]
+    [InlineData("log.retention.bytes=0", true, "log.retention.ms=-1 log.retention.bytes=-1")]
     [InlineData("log.retention.hours=-1", true, "")]
     [InlineData("log.retention.hours=-1", false, "log.retention.ms=-1 log.retention.bytes=-1")]
     public void A_limit_that_the_backup_does_not_know_is_lifted(string file, bool knowsBrokers, string expected)
@@ -69,6 +70,7 @@ public sealed class RestoredSettingsTests
     [Theory]
     [InlineData("", "retention.ms=5", null)]
     [InlineData("", "sluice.retention.from.arrival=false retention.ms=5", 5L)]
+    [InlineData("", "sluice.retention.from.arrival=false retention.ms=0", 0L)]
     [InlineData("retention.ms=7", "sluice.retention.from.arrival=false", 7L)]
     [InlineData("retention.ms=-1", "sluice.retention.from.arrival=false", null)]
     [InlineData("cleanup.policy=compact", "sluice.retention.from.arrival=false", null)]
@@ -84,6 +86,22 @@ public sealed class RestoredSettingsTests
 
         Assert.Equal(expected, SettingsSurvey.Merge([new() { [name] = first }, new() { [name] = second }], warnings.Add)[name]);
         Assert.Single(warnings);
+    }
+
+    [Fact]
+    public void The_minimum_that_the_cluster_had_is_not_replaced_by_the_lower_one_of_a_topic()
+    {
+        var loader = new MetadataLoader();
+        var minimum = new ConfigRecord
+        {
+            ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "", Name = "min.insync.replicas", Value = "2",
+        };
+        loader.LoadSnapshot([MetadataRecord.V0(minimum)], Provenance.None);
+        var node = new BrokerConfigLayers(loader.Image.Configs, nodeId: -1, Parse(""));
+
+        string set = ListSet(new RestoredSettings(new(Know("min.insync.replicas=1 cleanup.policy=compact"), []), node));
+
+        Assert.Equal("log.cleanup.policy=compact", set);
     }
 
     private static Dictionary<string, string> Parse(string settings) => settings.Split(' ', StringSplitOptions.RemoveEmptyEntries)

@@ -93,5 +93,24 @@ public sealed class AccessChangeTests : ChangeRig
         await QuotaChange.PlanAsync(Context, ann, new() { ["rate"] = null });
     }
 
+    [Fact]
+    public async Task An_acl_that_could_match_nothing_is_refused_or_gets_a_warning()
+    {
+        Acl ofGroup = Describing with { ResourceType = AclResourceType.Group };
+        (Acl Acl, string Reason)[] slips =
+        [
+            (Describing with { ResourceName = "" }, "Name a resource"), (ofGroup with { ResourceName = "t*" }, "not a pattern"),
+            (ofGroup with { ResourceName = "*", PatternType = AclPatternType.Prefixed }, "not a pattern"),
+            (Describing with { ResourceName = "a,b" }, "No topic can have"), (Describing with { Host = "10.1" }, "would mean 10.0.0.1"),
+            (ofGroup with { Operation = AclOperation.Write }, "only these operations"),
+        ];
+        foreach ((Acl acl, string reason) in slips) await RefuseAsync(reason, () => AclCreation.PlanAsync(Context, [acl]));
+
+        await AclCreation.PlanAsync(Context, [Describing with { ResourceName = "*", Host = "10.0.0.1" }]);
+        await AclCreation.PlanAsync(Context, [ofGroup with { ResourceName = "a " }, Describing with { Principal = "Group:x" }]);
+
+        Assert.Matches("^Group:x matches nobody.*\\|\"a \" matches nothing", string.Join('|', Warnings).ReplaceLineEndings(" "));
+    }
+
     protected override void Configure(TestClusterOptions options) => options.User("ann", "secret").UseAuthorizer = true;
 }

@@ -178,6 +178,33 @@ public sealed class HealthJudgeTests
         Assert.Contains("'sluice topic restore a'", finding.Remedy, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, "Unserved"), InlineData(1, "InSync")]
+    public void A_partition_whose_leader_cannot_use_its_log_is_not_in_sync(int partition, string state)
+    {
+        var rules = new PartitionRules([], new Dictionary<string, int>(), []) { Unserved = new HashSet<TopicPartition> { new("a", 0) } };
+
+        Assert.Equal(state, rules.Classify("a", new PartitionDescription(partition, 1, [1], [1])).ToString());
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.ClusterAuthorizationFailed, true), InlineData(ErrorCode.UnsupportedVersion, false)]
+    public void A_report_says_what_a_missing_permission_has_kept_from_being_checked(ErrorCode refusal, bool isSaid) =>
+        Assert.Equal(isSaid, HealthJudge.Judge(Snapshot() with { QuorumRefusal = new Error(refusal, "", "") }).Unchecked is not null);
+
+    [Fact]
+    public void Internal_topics_come_first_among_those_that_acknowledge_one_copy()
+    {
+        PartitionDescription[] whole = [new(0, 1, [1, 2, 3], [1, 2, 3])];
+        HealthSnapshot snapshot = Snapshot() with
+        {
+            Topics = [new("a", Uuid.Zero, false, whole), new("_b", Uuid.Zero, true, whole)],
+            Minimums = new Dictionary<string, int> { ["a"] = 1, ["_b"] = 1 },
+        };
+
+        Assert.Matches("=1: _b.* a.$", Find("one-copy-acknowledged", snapshot).Cause);
+    }
+
     private static Dictionary<string, ConfigValue> Setting(string name, string value) => new() { [name] = new(value, ConfigOrigin.Topic) };
 
     private static HealthFinding Find(string kind, HealthSnapshot snapshot) =>

@@ -36,6 +36,7 @@ public sealed class ScheduleCommandTests
         await cluster.ExpectAsync("schedule list later", 0, "No records are pending.");
 
         await cluster.ExpectAsync("schedule cancel later -k ann --yes", ExitCode.Usage, "either with --key and --id");
+        await cluster.ExpectAsync("schedule list latr", ExitCode.NotFound, "Did you mean");
         await cluster.ExpectAsync("schedule list later -p 2", ExitCode.NotFound, "has no partition 2");
     }
 

@@ -46,21 +46,34 @@ public sealed class TerminalTests(TerminalTests.OneNode node) : IClassFixture<Te
     [InlineData("sluice group reset g --topic=compl", "--topic=completed")]
     [InlineData("/opt/bin/kafka-topics.sh --describe --topic compl", "completed")]
     [InlineData("sluice topic describe -b 127.0.0.1:1 compl", "")]
+    [Trait("Category", "Slow")]
+    public async Task Shells_get_the_names_of_the_cluster(string line, string expected)
+    {
+        Create("completed");
+
+        Assert.Equal(expected, await CompleteAsync(line, expected is "" ? TimeSpan.FromMilliseconds(50) : ReplayOptions.Patience));
+    }
+
+    [Theory]
     [InlineData("sluice gr", "group")]
+    [InlineData("/opt/bin/kafka-transactions.sh --bootstrap-s", "--bootstrap-server")]
     [InlineData("sluice kafka-sto", "kafka-storage")]
     [InlineData("sluice topic tr", "trim")]
     [InlineData("sluice topic delete a --dry", "--dry-run")]
     [InlineData("sluice topic list -o js", "json jsonl")]
     [InlineData("sluice topic create a -c retention.m", "retention.ms=")]
     [InlineData("sluice config get --broker 1 log.retention.h", "log.retention.hours")]
-    [Trait("Category", "Slow")]
-    public async Task Shells_get_commands_flags_and_names(string line, string expected)
-    {
-        Create("completed");
-        var terminal = new Terminal(TextWriter.Null, TextWriter.Null) { GetVariable = node.Variables.GetValueOrDefault };
-        var completer = new Completer(terminal, expected is "" ? TimeSpan.FromMilliseconds(50) : ReplayOptions.Patience);
+    public async Task Shells_get_commands_flags_and_settings(string line, string expected) =>
+        Assert.Equal(expected, await CompleteAsync(line, ReplayOptions.Patience));
 
-        Assert.Equal(expected, string.Join(' ', await completer.CompleteAsync(line)));
+    [Fact]
+    public void The_script_for_a_shell_names_sluice_and_the_tools() =>
+        Assert.Matches(" sluice .*kafka-topics kafka-topics.sh", RunningCommand.Run("completion bash").Out);
+
+    private async Task<string> CompleteAsync(string line, TimeSpan limit)
+    {
+        var terminal = new Terminal(TextWriter.Null, TextWriter.Null) { GetVariable = node.Variables.GetValueOrDefault };
+        return string.Join(' ', await new Completer(terminal, limit).CompleteAsync(line));
     }
 
     private void Create(string topic)

@@ -28,4 +28,10 @@ public sealed class ImageServiceTests
     [InlineData("a broker, a schema registry", "KAFKA_CFG_LISTENERS=PLAINTEXT://:9092 SCHEMA_REGISTRY_LISTENERS=http://0.0.0.0:8081")]
     public void The_variables_show_the_service(string services, string variables) => Assert.Equal(
         services, string.Join(", ", ImageService.Find(new FakeContainer(variables.Split(' '))).Select(static one => one.Service.Title)));
+
+    [Theory]
+    [InlineData("listeners=http://0.0.0.0:8081", "PATH=/bin", ImageService.RegistryPath)]
+    [InlineData("listeners=http://0.0.0.0:8081", "SCHEMA_REGISTRY_HOST_NAME=registry", "SCHEMA_REGISTRY_HOST_NAME")]
+    public void A_file_of_settings_shows_a_registry_too(string file, string variable, string sign) => Assert.Equal(
+        [(ImageService.Registry, sign)], ImageService.Find(new FakeContainer(variable).WithFile(ImageService.RegistryPath, file)));
 }

@@ -190,4 +190,9 @@ public sealed class ImageVariablesTests
     [InlineData(false, "sluice consume server")]
     public void Kafka_server_stop_means_only_nodes(bool isNode, string command) =>
         Assert.Equal(isNode, KafkaServerStop.StartsNode(command.Split(' ')));
+
+    [Theory]
+    [InlineData("KAFKA_NUM_PARTITIONS=2", false), InlineData("KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR=1", true)]
+    public void A_single_node_warns_of_its_single_replicas_if_they_cannot_grow_with_the_cluster(string variable, bool warns) =>
+        Assert.Equal(warns, new FakeContainer([.. KRaft, variable]).Translate().Warnings.Any(static one => one.Contains("only voter")));
 }

@@ -16,7 +16,7 @@ public sealed class RegistryApiTests : RegistryPair
     [Fact]
     public async Task Schemas_move_from_an_API_and_back_with_their_ids_references_contexts_deletions_and_levels()
     {
-        await using TestCluster provider = await TestCluster.StartAsync(static _ => { }, Token);
+        await using TestCluster provider = await StartProviderAsync();
         await using TestRegistry hosted = provider.StartSchemaRegistry(), next = New.StartSchemaRegistry();
         await FillAsync(hosted, "old");
         await WriteWithIdAsync(Old, 1);
@@ -40,7 +40,7 @@ public sealed class RegistryApiTests : RegistryPair
     [Fact]
     public async Task A_schema_that_is_registered_while_the_mirror_runs_arrives_before_its_record()
     {
-        await using TestCluster provider = await TestCluster.StartAsync(static _ => { }, Token);
+        await using TestCluster provider = await StartProviderAsync();
         await using TestRegistry hosted = provider.StartSchemaRegistry(), next = New.StartSchemaRegistry();
         await RegisterAsync(hosted, Subject, "a");
         Mirror(Old, New, $"--source-registry {hosted.Url}");
@@ -60,7 +60,7 @@ public sealed class RegistryApiTests : RegistryPair
     [Fact]
     public async Task A_read_only_registry_is_left_alone_and_an_id_that_clashes_stops_its_record()
     {
-        await using TestCluster provider = await TestCluster.StartAsync(static _ => { }, Token);
+        await using TestCluster provider = await StartProviderAsync();
         await using TestRegistry hosted = provider.StartSchemaRegistry(), old = Old.StartSchemaRegistry();
         int id = await RegisterAsync(old, Subject, "a");
         await PutAsync(hosted, "mode", new { mode = "READONLY" });
@@ -129,6 +129,15 @@ public sealed class RegistryApiTests : RegistryPair
         Assert.Equal(
             [":.team:old-value 1 1 False", "old-holder 1 3 False", "old-value 1 1 True", "old-value 2 2 False"],
             versions.Select(static one => $"{one.Subject} {one.Number} {one.Id} {one.IsDeleted}").Order(StringComparer.Ordinal));
+    }
+
+    /// <summary>It has the topic of the schemas, because a registry that doesn't find that waits half a second for it to appear.</summary>
+    private static async Task<TestCluster> StartProviderAsync()
+    {
+        TestCluster provider = await TestCluster.StartAsync(static _ => { }, Token);
+        Dictionary<string, string> compacted = new() { ["cleanup.policy"] = "compact" };
+        await provider.Client.Admin.CreateTopicAsync(Schemas, 1, configs: compacted, cancellationToken: Token);
+        return provider;
     }
 
     private static async Task FillAsync(TestRegistry registry, string name)

@@ -43,4 +43,22 @@ public sealed class TargetRetentionTests : MirrorPair
 
         Assert.Equal("9000000000", await GetAsync(Old, Topic, "retention.ms"));
     }
+
+    [Theory]
+    [InlineData(false, 0), InlineData(true, 6)]
+    public async Task A_compacted_topic_grows_on_the_target_only_if_all_keys_there_are_copies(bool hasOwnKeys, int exitCode)
+    {
+        await Admin(New).CreateTopicAsync(Topic, 1, cancellationToken: Token);
+        await SetAsync(Old, Topic, ConfigChange.Set("cleanup.policy", "compact"));
+        if (hasOwnKeys) await WriteAsync(New, "x");
+        await WriteAsync(Old, "a");
+        Mirror(Old, New, "--append");
+        await Admin(Old).CreatePartitionsAsync(Topic, 2, cancellationToken: Token);
+        await Old.WaitForBrokersAsync(Token);
+
+        Mirror(Old, New, "--append", exitCode);
+
+        await New.WaitForBrokersAsync(Token);
+        Assert.Equal(hasOwnKeys ? 1 : 2, (await Admin(New).DescribeTopicAsync(Topic, Token)).Partitions.Count);
+    }
 }

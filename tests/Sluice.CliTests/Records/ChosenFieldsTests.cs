@@ -62,7 +62,6 @@ public sealed class ChosenFieldsTests(SchemaCluster sluice) : IClassFixture<Sche
         Assert.Equal(cells, string.Join('|', FieldColumns.Parse(names).Preview(Record, 100)));
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task A_spreadsheet_comes_back_with_its_columns_and_without_formulas()
     {
         string topic = await sluice.Cluster.NewTopicAsync();

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Sluice.CliTests.Schemas;
 using Sluice.Operations.Records.Files;
 using Sluice.Operations.Reporting;
@@ -120,6 +121,21 @@ public sealed class DoubtfulInputTests(SchemaCluster sluice) : IClassFixture<Sch
 
         Assert.Contains("not compatible", sluice.Run($"topic import {target} --dry-run", export, ExitCode.Failed).Error);
     }
+
+    [Theory]
+    [InlineData("AAAAAAEC", 1), InlineData("AQAAAAEC", 0)]
+    public async Task Values_that_begin_with_the_id_of_a_schema_that_the_file_lacks_get_one_warning(string base64, int warnings)
+    {
+        string row = $$"""{"key":"a","valueBase64":"{{base64}}"}""";
+
+        string said = sluice.Run($"topic import {await sluice.Cluster.NewTopicAsync()}", $"{row}\n{row}").Error;
+
+        Assert.Equal(warnings, Regex.Count(said, "seems to name a schema"));
+    }
+
+    [Fact]
+    public void Keys_cannot_both_choose_their_partitions_and_keep_them() => Assert.Matches(
+        "--repartition.*--keep-partitions", sluice.Run("topic import t --keep-partitions --repartition", exitCode: ExitCode.Usage).Error);
 
     /// <summary>Returns all values of the topic, which would also have what the refused import had written.</summary>
     private string ImportOnlyWith(string flag, string topic, string sheet, string always)

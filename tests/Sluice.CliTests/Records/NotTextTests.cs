@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Sluice.Base.Text;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support;
@@ -43,7 +44,9 @@ public sealed class NotTextTests(SchemaCluster sluice) : IClassFixture<SchemaClu
         string good = Save($"good-{name}", content.Replace('ä', 'a')), bad = Save(name, content);
         string[] import = ["topic", "import", topic, good, bad, .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)];
 
-        Assert.Matches("(?s)line 2 of .*--encoding.*Nothing was written", sluice.Run(import, exitCode: ExitCode.Failed).Error);
+        string error = sluice.Run(import, exitCode: ExitCode.Failed).Error;
+
+        Assert.Matches($"(?s)line 2 of {Regex.Escape(bad)}.*--encoding.*Nothing was written", error);
         Assert.Equal("", sluice.Run($"consume {topic}").Out);
     }
 
@@ -118,6 +121,36 @@ public sealed class NotTextTests(SchemaCluster sluice) : IClassFixture<SchemaClu
         new NodeFolder(Path.GetDirectoryName(path)!).UpdateControllers(["b:2"]);
 
         Assert.Equal(ToBytes("# ä\ncontroller.quorum.bootstrap.servers=b:2\n"), File.ReadAllBytes(path));
+    }
+
+    [Fact]
+    public void A_refusal_names_the_encoding_that_the_mark_has_promised_and_ends_with_the_advice()
+    {
+        using var input = DecodedInput.OfText(new MemoryStream(ToBytes("\u00FF\u00FEa\0\0\0")), Encoding.UTF8, "f", "Advice.");
+
+        Assert.Matches("(?s)UTF-16 text.*zero byte.*Advice.$", Assert.Throws<NotTextException>(input.CheckToEnd).Message);
+    }
+
+    [Fact]
+    public void Decoded_input_is_a_stream_like_any_other()
+    {
+        using var input = DecodedInput.OfBytes(new MemoryStream(ToBytes("\u00FF\u00FEa\0b\0c\0d\0")));
+        byte[] buffer = [.. "....."u8];
+
+        Assert.Equal((true, 2, ".ab.."), (input.CanRead, input.Read(buffer, 1, 2), Encoding.UTF8.GetString(buffer)));
+    }
+
+    [Theory]
+    [InlineData("a\nb\n", 0), InlineData("a\nä\nä\n", 1)]
+    public async Task The_console_producer_warns_once_of_lines_that_are_not_text(string content, int warnings)
+    {
+        string topic = await sluice.Cluster.NewTopicAsync();
+        string line = $"kafka-console-producer --bootstrap-server {sluice.Cluster.BootstrapServers} --topic {topic}";
+
+        ProgramResult result = await new RunningCommand($"{line} --request-timeout-ms 100000".Split(' '), ToBytes(content)).WaitAsync();
+
+        Assert.Equal((0, warnings), (result.ExitCode, Regex.Count(result.Error, "is not UTF-8 text")));
+        Assert.Equal(warnings, Regex.Count(result.Error, "Line 2 is not"));
     }
 
     private static byte[] ToBytes(string content) => Encoding.Latin1.GetBytes(content);

@@ -71,6 +71,7 @@ public sealed class ResetInputTests
     [Theory]
     [InlineData("t,0", "g", 1)]
     [InlineData("t,0,x", "g", 1)]
+    [InlineData("t,1,12\nt,x,5", "g", 2)]
     [InlineData("t,0,5", null, 1)]
     [InlineData("t,0,\"1,100\"\nt,1,12", "g", 1)]
     [InlineData("t,1,12\n\nt,0,1,100", "g", 3)]

@@ -39,6 +39,9 @@ internal sealed class PlayedMirror
 
     public List<string> Said { get; } = [];
 
+    /// <summary>What the mirror has said that it waits for.</summary>
+    public List<string> Awaited { get; } = [];
+
     public string Map => Show(Log.State!.Map);
 
     /// <summary>Reads syncs such as <c>3:5</c>. With <c>=</c> one is parallel, and with <c>+</c> or <c>-</c> a side has more.</summary>
@@ -68,9 +71,9 @@ internal sealed class PlayedMirror
 
     public MirrorReport CreateReport() => new(Stub.Of<IReporter>((call, arguments) =>
     {
-        if (call == nameof(IReporter.WaitFor)) return null;
-        lock (Said) Said.Add((arguments[0] as Exception)?.Message ?? $"{arguments[0]}");
-        return 0;
+        bool isWait = call == nameof(IReporter.WaitFor);
+        lock (Said) (isWait ? Awaited : Said).Add((arguments[0] as Exception)?.Message ?? $"{arguments[0]}");
+        return isWait ? null : 0;
     }), Time);
 
     public async Task RefreshAsync()

@@ -159,6 +159,20 @@ public sealed class PositionTests
         Assert.True(context.Report.HasFailed);
     }
 
+    /// <summary>The target commits offset 0 for its groups when a topic grows, but that is no reason to overwrite any other 0.</summary>
+    [Theory]
+    [InlineData(false, 0), InlineData(false, 1), InlineData(true, 0), InlineData(true, 1)]
+    public async Task A_position_near_the_start_that_no_mirror_has_committed_stays(bool wasCopied, long own)
+    {
+        if (wasCopied) await CopyAsync(2);
+        _mirror.Target.Position = new("t", 0, own);
+
+        await CopyAsync(3);
+
+        Assert.Equal(own, Copied);
+        Assert.Equal(["g"], Copy.Readers);
+    }
+
     private static Error Loading() => new(ErrorCode.CoordinatorLoadInProgress, "", "") { IsRetriable = true };
 
     /// <summary>Returns false if the mirror must try again.</summary>
