@@ -98,6 +98,19 @@ public sealed class BrokersTests
         Assert.Contains((await console.GetAsync("features")).AsArray(), feature => (string?)feature!["name"] == "metadata.version");
     }
 
+    [Fact]
+    public async Task A_planned_move_is_begun()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("t", 1, 1).Brokers = 2);
+        int from = (await console.Cluster.Topic("t").GetLeaderAsync()).Id, to = console.Cluster.Brokers.Single(one => one.Id != from).Id;
+        object[] move = [new { topic = "t", partition = 0, from = (int[])[from], to = (int[])[to] }];
+
+        await console.SendAsync("POST", "balance/moves", move);
+
+        await console.Cluster.WaitForBrokersAsync(CancellationToken.None);
+        Assert.Contains(to, (await console.Kafka.Admin.DescribeTopicAsync("t")).Partitions[0].Replicas);
+    }
+
     private static async Task<JsonNode> WaitForAsync(TestConsole console, string path, Func<JsonNode, bool> condition) =>
         (await console.WaitForAsync(path, list => condition(list["items"]![0]!)))["items"]![0]!;
 }

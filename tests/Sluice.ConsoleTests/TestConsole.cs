@@ -44,6 +44,13 @@ internal sealed class TestConsole : IAsyncDisposable
         return new TestConsole(started, await ConsoleServer.StartAsync(options));
     }
 
+    /// <summary>The topic is there first, because a registry that doesn't find it waits half a second for it to appear.</summary>
+    public async Task<TestRegistry> StartRegistryAsync()
+    {
+        await Kafka.Admin.CreateTopicAsync("_schemas", 1, configs: new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
+        return Cluster.StartSchemaRegistry();
+    }
+
     public Task<JsonNode> LogInAsync(string user, string password) => SendAsync("POST", "session", new { user, password });
 
     public Task<JsonNode> GetAsync(string path) => SendAsync("GET", path);

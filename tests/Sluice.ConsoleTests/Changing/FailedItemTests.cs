@@ -51,6 +51,15 @@ public sealed class FailedItemTests
         await console.Kafka.Admin.CreatePartitionsAsync("t", 3);
         afterPlan.Release();
         Assert.InRange((await growth).Status, 400, 499);
+
+        var trim = new { topicId = $"{(await console.Kafka.Admin.DescribeTopicAsync("t")).Id}", before = new JsonObject { ["0"] = 1 } };
+        FaultGate beforeTrim = console.Cluster.Faults.On(ApiKey.DeleteRecords).Times(1).Hold();
+        var trimming = console.TryAsync("POST", "topics/t/deletions", trim);
+        await Task.WhenAny(beforeTrim.Entered, trimming);
+        await console.Kafka.Admin.AlterConfigAsync(ConfigTarget.Topic("t"), [ConfigChange.Set("cleanup.policy", "compact")]);
+        await console.Cluster.WaitForBrokersAsync(CancellationToken.None);
+        beforeTrim.Release();
+        Assert.InRange((await trimming).Status, 400, 499);
     }
 
     [Theory]

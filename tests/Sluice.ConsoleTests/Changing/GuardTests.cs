@@ -119,6 +119,7 @@ public sealed class GuardTests
         Assert.Contains("at least one", await RefusalAsync(console, "POST", "topics?preview=true", new { name = "new", partitions = 0 }));
         Assert.Contains("more replicas than the 1", await WarningAsync(console, "POST", "topics", idle));
         Assert.Contains("gets scheduled records", await WarningAsync(console, "POST", "topics/t/partitions", new { count = 2 }));
+        Assert.Contains("from 1 to 500", await RefusalAsync(console, "GET", "audit?limit=0"));
         Assert.Contains("Name an operation", await RefusalAsync(console, "GET", "rights?operation=Eat"));
         Assert.Contains("Name the partitions", await RefusalAsync(console, "POST", "balance/leaders", Array.Empty<object>()));
     }
@@ -196,6 +197,16 @@ public sealed class GuardTests
 
         Task WaitForAsync(Func<JsonNode, bool> holds) =>
             console.WaitForAsync("topics/t", page => page["partitions"]!.AsArray().All(partition => holds(partition!)));
+    }
+
+    [Fact]
+    public async Task A_setting_for_all_brokers_names_those_that_keep_their_own_value()
+    {
+        await using TestConsole console = await TestConsole.StartAsync();
+        await console.Kafka.Admin.AlterConfigAsync(ConfigTarget.Broker(1), [ConfigChange.Set("compression.type", "zstd")]);
+        await console.Cluster.WaitForBrokersAsync(CancellationToken.None);
+
+        Assert.Contains("keeps its own", await WarningAsync(console, "PUT", "settings", new { name = "compression.type", value = "lz4" }));
     }
 
     private static async Task<string?> RefusalAsync(TestConsole console, string method, string path, object? body = null)

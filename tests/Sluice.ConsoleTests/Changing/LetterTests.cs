@@ -117,6 +117,38 @@ public sealed class LetterTests : IAsyncLifetime
         Assert.Equal(2, (int)(await console.SendAsync("POST", Replays, new { ends = page["ends"] }))["sent"]!);
     }
 
+    [Fact]
+    public async Task A_page_counts_the_letters_that_wait_and_those_that_were_sent_and_begins_at_any_letter()
+    {
+        await FailAsync("t", "t", "t");
+        Assert.Equal("0 1 2", await ListAsync(""));
+        await _console.SendAsync("POST", Replays, new { places = (string[])["0/1"] });
+
+        JsonNode page = await _console.GetAsync(Letters);
+
+        Assert.Equal((2, 1), ((int)page["waiting"]!, (int)page["replayed"]!));
+        Assert.Equal(("2", "1 2"), (await ListAsync("from=0/1"), await ListAsync("from=0/1&all=true")));
+
+        async Task<string> ListAsync(string query) =>
+            string.Join(' ', (await _console.GetAsync($"{Letters}?{query}"))["items"]!.AsArray().Select(static row => row!["offset"]));
+    }
+
+    [Fact]
+    public async Task A_share_group_shows_its_letters_and_gives_up_only_a_range_that_is_named_in_full()
+    {
+        const string OfGroup = "group/dead-letters?name=mailers";
+        await _console.Kafka.Admin.EnableDeadLettersAsync("mailers");
+        await _console.Kafka.ProduceAsync("dlq.mailers", "job");
+
+        JsonNode letters = await _console.WaitForAsync(OfGroup, static page => page["waiting"] is not null);
+
+        Assert.Equal(("dlq.mailers", 1), ((string?)letters["topic"], (int?)letters["waiting"]));
+        (string Range, int Status)[] ranges =
+            [("partition=0&first=0&last=0", 200), ("partition=0&first=0", 400), ("partition=4294967296&first=0&last=0", 400)];
+        foreach ((string range, int status) in ranges)
+            Assert.Equal(status, (await _console.TryAsync("DELETE", $"{OfGroup}&topic=t&preview=true&{range}")).Status);
+    }
+
     private Task FailAsync(params string[] origins) => _console.WriteAsync(origins.Select(static (origin, index) =>
         new ProducerRecord<string, string>("t.DLT", null, $"{index}") { Headers = new Headers().Add("sluice-original-topic", origin) }));
 

@@ -52,7 +52,7 @@ public sealed class ExportTests
         ConsoleOptions options = null!;
         await using TestConsole console = await TestConsole.StartAsync(
             cluster => cluster.Topic("t"), given => (options = given).Time = new StillClock());
-        await using TestRegistry registry = console.Cluster.StartSchemaRegistry();
+        await using TestRegistry registry = await console.StartRegistryAsync();
         options.Registry = new() { Url = registry.Url, CreateHandler = registry.CreateHandler, Timeout = TestConsole.Patience };
         await console.SendAsync("POST", "schemas?subject=t-value", new { text = "\"bytes\"" });
         await console.SendAsync("POST", "schemas?subject=t-value", new { text = "\"string\"" });
@@ -70,7 +70,7 @@ public sealed class ExportTests
         ConsoleOptions options = null!;
         await using TestConsole console = await TestConsole.StartAsync(
             cluster => cluster.Topic("t"), given => (options = given).Time = new StillClock());
-        await using TestRegistry registry = console.Cluster.StartSchemaRegistry();
+        await using TestRegistry registry = await console.StartRegistryAsync();
         options.Registry = new() { Url = registry.Url, CreateHandler = registry.CreateHandler, Timeout = TestConsole.Patience };
         await console.SendAsync("POST", "schemas?subject=other-value", new { text = "\"string\"" });
         const string Long = "\0\0\0\0\u0001\u0004ab";

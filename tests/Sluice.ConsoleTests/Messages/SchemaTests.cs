@@ -136,7 +136,7 @@ public sealed class SchemaTests : IAsyncDisposable
     {
         _console = await TestConsole.StartAsync(
             configure ?? (cluster => cluster.Topic("t")), options => (_options = options).Time = time ?? new StillClock());
-        _registry = _console.Cluster.StartSchemaRegistry();
+        _registry = await _console.StartRegistryAsync();
         _options.Registry = new() { Url = _registry.Url, CreateHandler = _registry.CreateHandler, Timeout = TestConsole.Patience };
     }
 }

@@ -21,7 +21,7 @@ public sealed class ShownValueTests
         ConsoleOptions options = null!;
         await using TestConsole console = await TestConsole.StartAsync(
             cluster => cluster.Topic("t", Seeds), given => (options = given).Time = new StillClock());
-        await using TestRegistry registry = console.Cluster.StartSchemaRegistry();
+        await using TestRegistry registry = await console.StartRegistryAsync();
         options.Registry = new() { Url = registry.Url, CreateHandler = registry.CreateHandler, Timeout = TestConsole.Patience };
         int searches = 0;
         for (int seed = 0; seed < Seeds; seed++)

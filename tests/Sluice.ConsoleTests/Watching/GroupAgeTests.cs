@@ -135,6 +135,30 @@ public sealed class GroupAgeTests : IAsyncDisposable
         Assert.Equal(4, _cluster.Faults.Count(ApiKey.Fetch));
     }
 
+    [Fact]
+    public async Task A_record_that_the_user_may_not_read_leaves_its_age_unknown_with_a_note()
+    {
+        await StartAsync(1);
+        await WriteAsync([Record(0, minutes: 5)]);
+        await CommitAsync(1, offset: 0);
+        _cluster.Faults.On(ApiKey.Fetch).Times(int.MaxValue).FailWith(ErrorCode.TopicAuthorizationFailed);
+
+        Assert.Null((await LookAsync()).Minutes);
+
+        Assert.Contains("the age of all waiting records", Assert.Single(_watch.Latest.Freshness.Notes), StringComparison.Ordinal);
+        Assert.Equal(1, _cluster.Faults.Count(ApiKey.Fetch));
+    }
+
+    [Fact]
+    public async Task A_batch_that_missed_its_share_of_a_response_is_asked_for_again_and_no_other()
+    {
+        await StartAsync(4);
+        await WriteAsync(Enumerable.Range(0, 4).Select(id => Record(id, minutes: id + 1, bytes: 10_000)));
+        await CommitAsync(4, offset: 0);
+
+        Assert.Equal(((4, Accuracy.Exact), 2), (await LookAsync(), _cluster.Faults.Count(ApiKey.Fetch)));
+    }
+
     private async Task StartAsync(int partitions)
     {
         _cluster = await TestCluster.StartAsync(options => options.Topic("orders", partitions), Token);

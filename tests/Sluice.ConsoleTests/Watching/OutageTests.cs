@@ -27,6 +27,7 @@ public sealed class OutageTests
         await WaitForTextAsync(console, "topics?search=lenient", "1 under-replicated", "\"isFailing\":false");
         await WaitForTextAsync(console, "topics/strict", "1 below min.insync.replicas", "\"isFailing\":true");
         await WaitForTextAsync(console, "groups", "the whole lag");
+        await WaitForTextAsync(console, "topics/single/messages", "Partitions without a leader are left out (1 of 3): 0.");
         await WaitForTextAsync(console, "overview", $"sluice cluster remove {stopped.Id}");
     }
 

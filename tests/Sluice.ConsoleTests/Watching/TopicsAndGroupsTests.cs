@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Sluice.ConsoleTests.Changing;
 using Xunit;
 
 namespace Sluice.ConsoleTests.Watching;
@@ -76,6 +77,29 @@ public sealed class TopicsAndGroupsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_preview_warns_if_an_offset_or_a_time_only_means_the_end()
+    {
+        long tomorrow = DateTimeOffset.UtcNow.AddDays(1).ToUnixTimeMilliseconds();
+        (string Target, string Warning)[] resets =
+        [
+            ("offset&value=6", "^Offset 6 is beyond the end"), ($"time&value={tomorrow}", "is in the future"),
+            ("offset&value=5", "^$"), ("offset&value=0", "^$"), ("time&value=99", "^$"), ("shift&value=99", "^$"),
+        ];
+        foreach ((string target, string warning) in resets)
+            Assert.Matches(warning, string.Concat((await _console.GetAsync($"group/reset?{Name}&to={target}")).ListWarnings()));
+    }
+
+    [Fact]
+    public async Task A_group_is_listed_with_its_kind_and_state_and_leaves_the_list_when_it_is_deleted()
+    {
+        Assert.Equal($"{Group} Classic Empty", await ReadAsync("groups", "items", "name", "kind", "state"));
+
+        await _console.SendAsync("POST", "group-deletions", new { names = (string[])[Group] });
+
+        Assert.Empty(await ReadAsync("groups", "items", "name"));
+    }
+
+    [Fact]
     public async Task A_reset_commits_what_was_previewed_unless_the_group_has_moved()
     {
         JsonNode toEnd = await _console.GetAsync($"group/reset?{Name}&to=end");
@@ -132,7 +156,10 @@ public sealed class TopicsAndGroupsTests : IAsyncLifetime
         await using var records = _console.Kafka.ConsumeAsync<string>("orders", Group, cancellationToken: Token).GetAsyncEnumerator(Token);
         await records.MoveNextAsync();
 
-        Assert.Equal("1", await ReadAsync($"group?{Name}", "members", "partitions"));
+        var member = Assert.Single((await _console.Kafka.Admin.DescribeGroupAsync(Group, Token)).Members);
+        Assert.Equal(
+            $"{member.Id}  {member.ClientId} {member.Host.TrimStart('/')} 1",
+            await ReadAsync($"group?{Name}", "members", "id", "instanceId", "clientId", "host", "partitions"));
         JsonNode plan = await _console.GetAsync($"group/reset?{Name}&to=start");
         (int status, JsonNode problem) = await _console.TryAsync("POST", $"group/reset?{Name}", plan);
         Assert.Equal((409, (string?)plan["obstacle"]), (status, (string?)problem["detail"]));
