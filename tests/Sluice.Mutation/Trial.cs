@@ -91,10 +91,12 @@ internal sealed class Trial(Mutant[] sample, Options options, string mutatedFold
     private void Judge(RunnerProcess runner, int test, TestResult unmutated, int[] ids)
     {
         // Most mutants die in the first test that reaches them, so a new mutant gets a run of its own. The others meet many tests, and
-        // share a run.
+        // share a run, unless they are on one line, where two changes can cancel each other.
         ILookup<bool, int> byIsNew = unmutated.Reached.Intersect(ids).Where(IsAlive).ToLookup(id => _fates.TryAdd(id, Fate.Survived));
         foreach (int id in byIsNew[true]) TryToKill([id]);
-        TryToKill([.. byIsNew[false].Where(IsAlive)]);
+        var places = byIsNew[false].Where(IsAlive).GroupBy(id => (sample[id].Path, sample[id].Line));
+        foreach (var run in places.SelectMany(static ofLine => ofLine.Index()).GroupBy(static one => one.Index, static one => one.Item))
+            TryToKill([.. run]);
 
         void TryToKill(int[] suspects)
         {
