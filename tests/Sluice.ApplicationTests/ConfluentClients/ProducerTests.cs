@@ -105,8 +105,11 @@ public sealed class ProducerTests(Broker broker)
         Task first = producer.ProduceAsync(topic, Text("a"));
 
         Assert.Equal(ErrorCode.Local_QueueFull, Refusal(() => producer.Produce(topic, Text("b"))));
+        Assert.Equal(1, producer.Flush(TimeSpan.Zero));
+        Assert.Throws<OperationCanceledException>(() => producer.Flush(new CancellationToken(canceled: true)));
         Task disposal = Task.Run(producer.Dispose);
         await Task.WhenAny(isWaiting.Task, disposal).WaitAsync(Patience);
+        Assert.True(isWaiting.Task.IsCompleted);
         broker.Cluster.Faults.Clear();
         await Task.WhenAll(disposal, first).WaitAsync(Patience);
     }

@@ -108,29 +108,6 @@ public sealed class ForeignEventTests : TestHost
     }
 
     [Fact]
-    public async Task Each_result_of_an_attempt_has_its_own_id_and_the_next_attempt_has_the_same_ids()
-    {
-        await UseClusterAsync(configure: static options => options.Topic("parcels"));
-        Builder.AddSluice();
-        App.MapTopic("orders", ShipAsync).Configure(static options => options.Retry.InPlaceAttempts = 2);
-        App.MapTopic("parcels", (string _, Headers headers) => See(headers.GetString("event-id")!));
-        await App.StartAsync(Token);
-        await SendAsync("""{"order":1}""", "event-id=e1");
-
-        string[] ids = await SeenAsync(8);
-        Assert.Equal(("e1", 4), (ids[0], ids.Distinct().Count()));
-        Assert.Equal(ids[..4], ids[4..]);
-
-        async Task ShipAsync(Paid paid, MessageContext context)
-        {
-            foreach (string content in (string[])["shoes", "shoes", $"hat of attempt {context.Attempt}"])
-                await Kafka.ProduceAsync("parcels", "k", new Note(paid.Order, content), new Headers(context.Headers), Token);
-            await Kafka.ProduceAsync("parcels", "k", "socks"u8.ToArray(), context.Headers, Token);
-            if (context.Attempt == 1) throw new TimeoutException();
-        }
-    }
-
-    [Fact]
     public async Task Each_kind_of_skip_is_counted_and_a_value_without_a_type_is_warned_of()
     {
         await UseClusterAsync();

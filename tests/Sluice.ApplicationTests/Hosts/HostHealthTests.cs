@@ -2,6 +2,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
 using Sluice.Hosting.Health;
+using Sluice.Protocol;
 using Sluice.Testing;
 using Xunit;
 
@@ -44,6 +45,22 @@ public sealed class HostHealthTests : TestHost
     }
 
     [Fact]
+    public async Task The_first_lost_record_degrades_the_client_and_only_losses_that_have_happened_are_in_the_data()
+    {
+        TestCluster cluster = await UseClusterAsync();
+        Builder.AddSluice();
+        await App.StartAsync(Token);
+        Assert.Equal(["brokers", "connections"], (await WaitForHealthAsync("sluice:kafka", HealthStatus.Healthy)).Data.Keys);
+
+        cluster.Faults.On(ApiKey.Produce).FailWith(ErrorCode.InvalidRecord);
+        IProducer<string, string> producer = Kafka.CreateProducer<string, string>();
+        await producer.EnqueueAsync("orders", "k", "refused", cancellationToken: Token);
+        await Assert.ThrowsAsync<DeliveryFailedException>(() => producer.CloseAsync(Token));
+
+        Assert.Equal(1L, (await WaitForHealthAsync("sluice:kafka", HealthStatus.Degraded)).Data["undeliveredRecords"]);
+    }
+
+    [Fact]
     public async Task A_misspelled_topic_is_not_created_and_the_health_names_it()
     {
         await UseClusterAsync();
@@ -53,7 +70,8 @@ public sealed class HostHealthTests : TestHost
 
         await Until.TrueAsync(async () =>
             (await WaitForHealthAsync("sluice-listener:ordres", HealthStatus.Degraded)).Description == "The topic ordres doesn't exist.");
-        Assert.Equal("The topic ordres doesn't exist.", (await WaitForHealthAsync("sluice:kafka", HealthStatus.Degraded)).Description);
+        HealthReportEntry client = await WaitForHealthAsync("sluice:kafka", HealthStatus.Degraded);
+        Assert.Equal(("The topic ordres doesn't exist.", 1), (client.Description, client.Data["brokers"]));
         Assert.DoesNotContain("ordres", await Kafka.Admin.ListTopicsAsync(cancellationToken: Token));
     }
 

@@ -24,9 +24,9 @@ public sealed class ListenerGroupTests : QueueHost
         await App.StartAsync(Token);
 
         await Until.TrueAsync(() => Get<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
-        string message = Get<IListenerRegistry>()["New"].Status.LastError!.Message;
-        Assert.Contains(".WithGroup(\"Shop.Old\")", message, StringComparison.Ordinal);
-        Assert.Contains(".WithGroup(\"Shop.New\")", message, StringComparison.Ordinal);
+        ConfigProblem problem = Assert.Single(Assert.IsType<ConfigException>(Get<IListenerRegistry>()["New"].Status.LastError).Problems);
+        Assert.StartsWith("Kafka:Listeners:New: The listener would start anew", problem.Message, StringComparison.Ordinal);
+        Assert.Matches("""WithGroup\("Shop.Old"\).*WithGroup\("Shop.New"\)""", problem.Suggestion);
         Assert.Empty(Done);
     }
 
@@ -73,7 +73,9 @@ public sealed class ListenerGroupTests : QueueHost
         Map("Billing");
         App.MapTopic(topic, static () => { }).WithId("Shipping");
 
-        Assert.Equal("SLU5106", Assert.Single((await FailToStartAsync()).Problems).Id);
+        Assert.Matches(
+            @"^Kafka:Listeners:Shipping: Billing reads orders in the same group shop, .* Give one of them a group .* \(SLU5106\)$",
+            $"{Assert.Single((await FailToStartAsync()).Problems)}");
     }
 
     [Theory]

@@ -19,7 +19,9 @@ public sealed class ScheduleWorkflowTests : TestHost
         Builder.AddSluice().AddScheduleTopic("orders-later", target: "orders");
         App.MapTopic("orders-later", () => See("too early"));
 
-        Assert.Contains("Listen to its target orders", (await FailToStartAsync()).Message, StringComparison.Ordinal);
+        Assert.Matches(
+            @"^Kafka:Listeners:orders-later: orders-later is a schedule topic, .* Listen to its target orders instead. \(SLU5113\)$",
+            $"{Assert.Single((await FailToStartAsync()).Problems)}");
     }
 
     [Fact]
@@ -109,6 +111,7 @@ public sealed class ScheduleWorkflowTests : TestHost
     }
 
     [Theory]
+    [InlineData(null, "* * * * *", "later", "v", "name")]
     [InlineData("", "* * * * *", "later", "v", "name")]
     [InlineData("no spaces", "* * * * *", "later", "v", "name")]
     [InlineData("taken", "* * * * *", "later", "v", "name")]
@@ -116,12 +119,14 @@ public sealed class ScheduleWorkflowTests : TestHost
     [InlineData("job", "* * * * *", "no spaces", "v", "scheduleTopic")]
     [InlineData("job", "* * * * *", "later", null, "message")]
     public void A_recurring_job_with_a_wrong_argument_is_refused_at_once(
-        string name, string? cron, string topic, string? message, string wrong)
+        string? name, string? cron, string topic, string? message, string wrong)
     {
         ISluiceBuilder sluice = Builder.AddSluice().AddRecurring("taken", "*/5 * * * * *", "later", "v");
 
-        Assert.Equal(wrong, Assert.ThrowsAny<ArgumentException>(() => sluice.AddRecurring(name, cron!, topic, message!)).ParamName);
+        Assert.Equal(wrong, Assert.ThrowsAny<ArgumentException>(() => sluice.AddRecurring(name!, cron!, topic, message!)).ParamName);
         Assert.Throws<ArgumentException>("target", () => sluice.AddScheduleTopic("later", ""));
+        Assert.Throws<ArgumentNullException>("builder", static () => default(ISluiceBuilder)!.AddScheduleTopic("later", "orders"));
+        Assert.Throws<ArgumentNullException>("builder", static () => default(ISluiceBuilder)!.AddRecurring("j", "* * * * *", "later", 1));
     }
 
     [Fact]

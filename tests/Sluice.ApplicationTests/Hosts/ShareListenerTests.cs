@@ -56,6 +56,7 @@ public sealed class ShareListenerTests : TestHost
         var letters = await _cluster.Topic("orders.g.DLT").WaitForAsync<Refunded>(1, TimeSpan.FromMinutes(10), Token);
         await Until.TrueAsync(() => !handled.IsEmpty);
         Assert.Equal((new Refunded(1), new Paid(2)), (Assert.Single(letters).Value, Assert.Single(handled)));
+        Assert.Equal(1, Listener.Status.Failed);
     }
 
     [Fact]

@@ -16,6 +16,16 @@ public sealed class DispatcherTests
         Assert.All(Enumerable.Range(0, seeds), static seed => new RandomSchedule(seed).Run());
     }
 
+    [Theory]
+    [InlineData(Ordering.PerKey, AckMode.OnSuccess, false, false, true)]
+    [InlineData(Ordering.PerPartition, AckMode.OnSuccess, false, false, false)]
+    [InlineData(Ordering.PerKey, AckMode.Manual, false, false, false)]
+    [InlineData(Ordering.PerKey, AckMode.OnSuccess, true, false, false)]
+    [InlineData(Ordering.PerKey, AckMode.OnSuccess, false, true, false)]
+    public void Only_independent_records_that_are_done_when_their_handler_returns_can_be_swept(
+        Ordering ordering, AckMode ack, bool replies, bool isBatch, bool canSweep) =>
+        Assert.Equal(canSweep, new Dispatcher(new() { Ordering = ordering, AckMode = ack, SendsReplies = replies }, isBatch).CanSweep);
+
     [Fact]
     public void After_a_truncation_old_records_do_not_commit_past_new_ones()
     {

@@ -105,6 +105,23 @@ public sealed class FailedRecordTests : ListenerFixture, IDeadLetterObserver
         Assert.Equal(13, Assert.Single(await Cluster.Topic("t.g.DLT").ReadAsync<int>()).Value);
     }
 
+    [Fact]
+    public async Task Replays_for_other_groups_are_passed_even_if_unreadable_and_lend_no_other_record_their_bytes()
+    {
+        (Options.Retry.InPlaceAttempts, Options.Retry.WhenExhausted) = (1, ExhaustedAction.DeadLetter);
+        await Client.Admin.EnsureTopicAsync("t.g.DLT", 1);
+        var replay = new Headers { { "sluice-replayed-from", "t.other.DLT/0/0" }, { "sluice-replayed-for", "t/other" } };
+        await Client.CreateProducer<string, string>().ProduceAllAsync(
+            from value in (string[])["them", "ours", "no number"]
+            select new ProducerRecord<string, string>("t", "k", value) { Partition = 0, Headers = value == "ours" ? null : replay });
+
+        Listener listener = Listen(static _ => true);
+
+        await UntilCommittedAsync(3);
+        Assert.Equal(["ours"], (await Cluster.Topic("t.g.DLT").ReadAsync<string>()).Select(static letter => letter.Value));
+        Assert.Equal((2, 1), (listener.Status.Skipped, listener.Status.Failed));
+    }
+
     [Theory]
     [InlineData(AckMode.OnSuccess, 1)]
     [InlineData(AckMode.OnReceive, 2)]

@@ -1,3 +1,6 @@
+using Microsoft.Extensions.Hosting;
+using Sluice.ApplicationTests.Hosts;
+using Sluice.Hosting.Listeners;
 using Sluice.Hosting.Replying;
 using Sluice.Protocol;
 using Sluice.Testing;
@@ -45,7 +48,7 @@ public sealed class ReplyWriterTests : PartFixture
     [Fact]
     public async Task A_reply_reaches_its_partition_once_the_topic_has_that_and_any_other_before()
     {
-        await PrepareAsync();
+        await PrepareWithReplyTopicAsync();
         Assert.True(await Writer.TryStoreAsync([Reply with { Partition = 1 }]));
         await Other.Admin.CreatePartitionsAsync(Reply.Topic, 9, cancellationToken: Token);
 
@@ -75,7 +78,7 @@ public sealed class ReplyWriterTests : PartFixture
     [InlineData(2, "")]
     public async Task A_rejected_reply_becomes_a_failure_and_a_rejected_failure_is_given_up(int rejections, string stored)
     {
-        await PrepareAsync();
+        await PrepareWithReplyTopicAsync();
         Cluster.Faults.On(ApiKey.Produce).Times(rejections).FailWith(ErrorCode.InvalidRecord);
 
         Assert.True(await Writer.TryStoreAsync([Reply]));
@@ -86,9 +89,37 @@ public sealed class ReplyWriterTests : PartFixture
     }
 
     [Fact]
+    public async Task After_a_failed_write_the_listener_pauses_and_makes_sure_of_the_topic_again()
+    {
+        await PrepareWithReplyTopicAsync();
+        Cluster.Faults.On(ApiKey.Produce).FailWith(ErrorCode.TopicAuthorizationFailed);
+
+        Task<bool> storing = Writer.TryStoreAsync([Reply]);
+
+        await Until.TrueAsync(() => !Pauses.IsEmpty || storing.IsCompleted);
+        Reserved.Clear();
+        Assert.Equal((true, 1, Reply.Topic), (await AdvanceUntilAsync(storing), Assert.Single(Pauses), Assert.Single(Reserved)));
+    }
+
+    [Fact]
+    public async Task A_reply_waits_for_its_schema_and_is_serialized_only_once_whatever_the_client_does_with_bytes()
+    {
+        await PrepareWithReplyTopicAsync();
+        Builder.AddSluice().ConfigureClient(static options => options.Serdes = new SerdeRegistry().Add(new MarkingSerde<byte[]>()));
+        Serdes.Add(new MarkingSerde<int> { HasSchema = false });
+        var replies = new Replies(Runtime);
+        Job job = TakeJob<string>(new() { Topic = "orders", Headers = new() { { "kafka_replyTopic", Reply.Topic } } });
+
+        Assert.True(await replies.Writer.TryStoreAsync(await replies.CreateAsync(job, new HandlerReplies<int>([7]), Token)));
+
+        var reply = Assert.Single(await Cluster.Topic(Reply.Topic).ReadAsync<string>(Token));
+        Assert.Equal((null, "marked 7", "Value=orders.replies"), (reply.Key, reply.Value, $"{Assert.Single(reply.Headers)}"));
+    }
+
+    [Fact]
     public async Task A_request_is_given_up_only_if_its_caller_is_told_before_the_partition_is_lost_or_the_listener_stops()
     {
-        await PrepareAsync();
+        await PrepareWithReplyTopicAsync();
         var replies = new Replies(Runtime);
         var request = new Headers { { "kafka_replyTopic", Reply.Topic } };
         FaultGate write = Cluster.Faults.On(ApiKey.Produce).Hold();
@@ -110,5 +141,11 @@ public sealed class ReplyWriterTests : PartFixture
         Options.ReplyTopics.Add("no spaces");
 
         Assert.StartsWith("ReplyTopics is set", Assert.Single(Replies.FindProblems(Options)), StringComparison.Ordinal);
+    }
+
+    private async Task PrepareWithReplyTopicAsync()
+    {
+        await PrepareAsync();
+        await Other.Admin.EnsureTopicAsync(Reply.Topic, 1, cancellationToken: Token);
     }
 }

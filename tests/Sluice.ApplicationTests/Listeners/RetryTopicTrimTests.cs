@@ -42,6 +42,33 @@ public sealed class RetryTopicTrimTests : PartFixture
         Assert.Equal(1, await FindStartAsync(Shared));
     }
 
+    [Fact]
+    public async Task A_topic_that_the_listener_may_not_see_is_left_alone_without_a_word()
+    {
+        await PrepareAsync(user: "alice");
+        Options.Retry.TopicDelays.Add(TimeSpan.Zero);
+
+        await Trim.TrimAsync(OwnPartition(Own, committed: 2, handled: 2), Token);
+
+        Assert.Equal((0, 0), (Log.All.Count, Cluster.Faults.Count(ApiKey.DeleteRecords)));
+    }
+
+    [Fact]
+    public async Task An_idle_listener_looks_once_a_minute_and_needs_no_broker_until_it_stops()
+    {
+        using var stopping = new CancellationTokenSource();
+        await Trim.CheckAsync(Token);
+        Task running = Trim.RunAsync(stopping.Token);
+
+        Time.Advance(TimeSpan.FromMinutes(1));
+
+        await Until.TrueAsync(() => Pauses.Count > 1 || running.IsCompleted);
+        await stopping.CancelAsync();
+        await running.WaitAsync(Token);
+        Assert.Equal([60, 60], Pauses);
+        Assert.Empty(Log.All);
+    }
+
     [Theory]
     [InlineData(Own, "-1", "", false)]
     [InlineData(Own, "-1", "unmanaged", true)]

@@ -7,7 +7,7 @@ namespace Sluice.ApplicationTests.Listeners;
 
 public sealed class SkippedRecordTests
 {
-    private readonly FakeTimeProvider _time = new();
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.MinValue); // as on a machine that has just started
     private readonly LogLines _log = new();
     private readonly SkippedRecords _skipped;
 
@@ -19,11 +19,11 @@ public sealed class SkippedRecordTests
     public void A_loss_degrades_the_listener_for_five_minutes(bool isRetention, string loss)
     {
         Assert.Null(_skipped.DescribeRecentLoss());
-        if (isRetention) _skipped.OnMissed(1);
+        if (isRetention) _skipped.OnMissed(3);
         else _skipped.OnIgnored(new("orders", 0, 0), [], isTombstone: false);
 
         _time.Advance(TimeSpan.FromSeconds(299));
-        Assert.Equal(loss, _skipped.DescribeRecentLoss());
+        Assert.Equal((loss, isRetention ? 3 : 1), (_skipped.DescribeRecentLoss(), _skipped.Total));
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.Null(_skipped.DescribeRecentLoss());
     }

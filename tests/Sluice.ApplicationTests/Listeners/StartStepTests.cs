@@ -28,6 +28,7 @@ public sealed class StartStepTests : PartFixture
         Assert.Equal(
             ["The listener billing also reads orders.g.retry.1s", "The listener billing also reads orders.g.retry.2s"],
             Log.All.Select(static line => line.Split(',')[0]));
+        Assert.Equal(10, FindSecondsUntilNextLook());
     }
 
     [Fact]
@@ -43,6 +44,20 @@ public sealed class StartStepTests : PartFixture
 
         Assert.Equal(["missing"], Runtime.Setbacks.MissingTopics);
         Assert.Single(Log.All, static line => line.StartsWith("The listener billing leaves orders-web out", StringComparison.Ordinal));
+        Assert.Equal(1, FindSecondsUntilNextLook());
+    }
+
+    [Fact]
+    public async Task A_pattern_for_everything_leaves_out_internal_topics_and_schedule_topics_and_the_reply_topic_is_prepared()
+    {
+        await PrepareAsync();
+        await Other.Admin.AlterGroupOffsetsAsync("g", [new("orders", 0, 0)], Token);
+        await Other.Admin.EnsureTopicAsync("later", 1, -1, new Dictionary<string, string> { ["sluice.schedule.target"] = "orders" }, Token);
+        await Other.Admin.EnsureTopicAsync("orders.replies", 1, cancellationToken: Token);
+        Options = new() { Topics = { "orders", "^.*" }, GroupId = "g", SendsReplies = true };
+        Runtime.Replies = new(Runtime);
+
+        Assert.Equal(("orders", "orders.replies"), (await LookAfterAsync(seconds: 0), Assert.Single(Reserved)));
     }
 
     [Fact]
@@ -87,9 +102,21 @@ public sealed class StartStepTests : PartFixture
     }
 
     [Fact]
-    public async Task A_search_is_repeated_after_a_pause_until_it_is_answered_and_finds_nothing_after_a_refusal()
+    public async Task A_share_group_without_a_broker_neither_holds_up_the_host_nor_warns_of_its_start()
     {
         await PrepareAsync();
+        Cluster.Faults.On(ApiKey.ApiVersions).Times(int.MaxValue).DropConnection();
+        var start = new ShareStart(Runtime);
+
+        start.Begin<int, int>(null!, Token);
+
+        await start.Finished.WaitAsync(Token);
+        Assert.Empty(Log.All);
+    }
+
+    [Fact]
+    public async Task A_search_is_repeated_after_a_pause_until_it_is_answered_and_finds_nothing_after_a_refusal()
+    {
         int attempts = 0;
 
         Task<string[]> search = Runtime.FindAsync("look", () => ++attempts < 2 ? FailAsync(isRetriable: true) : FindAsync(), Token);
@@ -97,6 +124,7 @@ public sealed class StartStepTests : PartFixture
         Assert.Equal((1, 1), (attempts, Log.All.Count));
         Assert.Equal(["found"], await AdvanceUntilAsync(search));
         Assert.Empty(await Runtime.FindAsync("look", static () => FailAsync(isRetriable: false), Token));
+        Assert.True(Runtime.FindAsync("look", static () => FailAsync(isRetriable: true), new CancellationToken(canceled: true)).IsCanceled);
 
         static Task<string[]> FindAsync() => Task.FromResult<string[]>(["found"]);
 
@@ -119,6 +147,12 @@ public sealed class StartStepTests : PartFixture
         var failure = await Record.ExceptionAsync(() => new EarlierGroups("Shop", "L", isLate, static () => []).CheckAsync(Runtime, Token));
 
         Assert.Equal(isFound ? "SLU5110 L" : "", failure is ConfigException { Problems: [var one] } ? $"{one.Id} {one.Key}" : $"{failure}");
+    }
+
+    private double FindSecondsUntilNextLook()
+    {
+        _ = Subscription.FollowAsync(Token);
+        return Assert.Single(Pauses);
     }
 
     private async Task<string> LookAfterAsync(int seconds)

@@ -1,6 +1,8 @@
 using System.Data.Common;
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Sluice.ApplicationTests.Hosts;
 using Sluice.Outbox;
 using Sluice.Testing;
@@ -19,6 +21,7 @@ public sealed class ClusterGuardTests : IAsyncDisposable
     private readonly LogLines _log = new();
     private TestCluster _cluster = null!;
     private KafkaClient _kafka = null!;
+    private int _connections;
 
     public ClusterGuardTests() => _options.UseSqlite(Open("own"));
 
@@ -68,11 +71,87 @@ public sealed class ClusterGuardTests : IAsyncDisposable
 
         await service.StartedAsync(Token);
         await Until.TrueAsync(() => !_log.All.IsEmpty);
+        int connections = _connections;
+        await Until.TrueAsync(() => Volatile.Read(ref _connections) > connections + 4); // It has read the lease again.
         await RunAsync(_options.Database, "update sluice_relay set owner = 'earlier/1/r'");
         await Until.TrueAsync(() => Guard.Conflict is null);
         await service.StopAsync(Token);
 
         Assert.StartsWith("SLU5217 The relay production/1/r", Assert.Single(_log.All), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("update sluice_relay set expires_ms = 0", false, 10, true)]
+    [InlineData("update sluice_relay set expires_ms = 0", true, 0, true)]
+    [InlineData("update sluice_relay set expires_ms = 0", false, 0, false)]
+    [InlineData("update sluice_relay set owner = 'earlier/1/r'", true, 10, false)]
+    public async Task A_conflict_outlasts_its_lease_while_the_other_relay_has_events_or_may_only_be_restarting(
+        string change, bool hasEvent, int leaseMinutes, bool lasts)
+    {
+        await PrepareAsync();
+        await LeaseAsync(_options.Database, Foreign);
+        await using DbConnection connection = await _options.Database.OpenConnectionAsync(Token);
+        await using (DbTransaction adding = await connection.BeginTransactionAsync(Token))
+        {
+            await new EventTable(_options).InsertAsync(adding, RuleTests.Parse("ta1"), Token);
+            if (hasEvent) await adding.CommitAsync(Token);
+        }
+        await Guard.ReadLeaseAsync(Token);
+        _options.LeaseDuration = TimeSpan.FromMinutes(leaseMinutes);
+
+        await RunAsync(_options.Database, change);
+        await Guard.ReadLeaseAsync(Token);
+
+        HealthCheckResult health = await new OutboxHealthCheck(_options).CheckHealthAsync(new(), Token);
+        Assert.Equal((lasts, hasEvent ? 1L : 0L), (health.Status == HealthStatus.Unhealthy, health.Data["pending"]));
+        await using DbTransaction transaction = await connection.BeginTransactionAsync(Token);
+        var refusal = await Record.ExceptionAsync(async () => await new RelayCheck(_options, _log).RequireRelayAsync(transaction, Token));
+        Assert.Matches(lasts ? "^SLU5217" : "^$", refusal?.Message ?? "");
+    }
+
+    [Fact]
+    public async Task A_relay_with_the_same_addresses_is_trusted_without_asking_the_brokers()
+    {
+        await PrepareAsync();
+        await LeaseAsync(_options.Database, $"peer/1/r|unheard-of|{Guard.Self.Addresses}");
+
+        await Guard.ReadLeaseAsync(Token);
+
+        Assert.Equal((null, null), (Guard.Conflict, _kafka.Status.ClusterId));
+    }
+
+    [Fact]
+    public async Task A_host_knows_of_a_conflict_before_its_other_services_start()
+    {
+        await PrepareAsync();
+        await LeaseAsync(_options.Database, Foreign);
+        using OutboxService service = CreateService();
+        var waited = Stopwatch.StartNew();
+
+        await service.StartingAsync(Token);
+
+        Assert.True(Guard.Conflict is not null || waited.Elapsed.TotalSeconds > 4, "The start has not waited until its limit.");
+    }
+
+    [Fact]
+    public async Task A_relay_keeps_its_lease_row_until_it_has_learned_its_cluster_and_then_does_not_wait_for_itself()
+    {
+        await PrepareAsync();
+        await RunAsync(
+            _options.Database,
+            "create table ended (owner); create trigger t after delete on sluice_relay begin insert into ended values (old.owner); end");
+        _options.LeaseDuration = TimeSpan.FromHours(1);
+        var lease = new RelayLease(_options, _log);
+        string firstName = $"{Guard.Self}";
+
+        await lease.RenewAsync(Token);
+        await lease.RenewAsync(Token);
+        await _kafka.PingAsync(Token);
+        await lease.RenewAsync(Token);
+
+        await using DbCommand ended = _options.Database.CreateCommand("select group_concat(owner) from ended");
+        Assert.Equal(firstName, await ended.ExecuteScalarAsync(Token));
+        Assert.Equal((Guard.Self, false), await new EventTable(_options).FindRelayAsync(Token));
     }
 
     [Fact]
@@ -121,8 +200,8 @@ public sealed class ClusterGuardTests : IAsyncDisposable
     private static Task LeaseAsync(DbDataSource database, string owner) =>
         RunAsync(database, $"insert into sluice_relay (id, owner, renewed_ms, expires_ms) values (1, '{owner}', 0, {long.MaxValue})");
 
-    private DbDataSource Open(string name) =>
-        SqliteFactory.Instance.CreateDataSource($"Data Source={_folder[name]};Pooling=false;Default Timeout=600");
+    private WatchedSource Open(string name) =>
+        new($"Data Source={_folder[name]};Pooling=false;Default Timeout=600", () => Interlocked.Increment(ref _connections));
 
     private async Task PrepareAsync()
     {
@@ -133,5 +212,6 @@ public sealed class ClusterGuardTests : IAsyncDisposable
     }
 
     private OutboxService CreateService() => new(
-        _options, () => null!, new(TimeSpan.FromHours(1)), new(_options, Stub.Of<IMeterFactory>((_, _) => _meter)), _log);
+        _options, () => _options.RunRelay ? null! : throw new InvalidOperationException("Only a relay needs a producer."),
+        new(TimeSpan.FromHours(1)), new(_options, Stub.Of<IMeterFactory>((_, _) => _meter)), _log);
 }

@@ -118,17 +118,6 @@ public sealed class HostedOutboxTests : IDisposable
     private Task<Shop> OpenAsync(Action onConnect) =>
         Shop.OpenAsync(options => options.UseSqlite(new WatchedSource($"Data Source={_folder["data"]}/shop.db;Pooling=false", onConnect)));
 
-    private sealed class WatchedSource(string connectionString, Action onConnect) : DbDataSource
-    {
-        public override string ConnectionString => connectionString;
-
-        protected override DbConnection CreateDbConnection()
-        {
-            onConnect();
-            return new SqliteConnection(connectionString);
-        }
-    }
-
     private sealed class EndedSpans : BaseProcessor<Activity>
     {
         public ConcurrentQueue<string> Names { get; } = [];

@@ -33,6 +33,16 @@ public sealed class ProbeTests
             (probe.Value, probe.EarlierFailure, StoredHeaders.Read(probe.Headers).GetString(ScheduleHeaders.Cancel))));
     }
 
+    [Fact]
+    public async Task A_probe_that_arrives_does_not_count_as_its_event()
+    {
+        var send = new OrderedSend(Stub.Of<IProducer<byte[], byte[]>>(static (_, _) => default(ValueTask<DeliveryResult>)), () => true);
+        StoredEvent probe = RuleTests.Parse("ta1")[0];
+
+        Assert.Equal(probe.KeyHash, Assert.Single(await send.ProbeAsync([probe])));
+        Assert.Empty(send.Published);
+    }
+
     private static string Show(IEnumerable<StoredEvent> events) => string.Join(' ', events.Select(static one => one.Sequence));
 
     private static StoredEvent Parse(string word, int index)

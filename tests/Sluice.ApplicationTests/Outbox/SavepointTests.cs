@@ -32,6 +32,17 @@ public sealed class SavepointTests
         Assert.Equal((calls, reported), (transaction.Calls, failure));
     }
 
+    [Fact]
+    public void A_canceled_caller_neither_sets_nor_releases_a_savepoint()
+    {
+        using var transaction = new PlayedTransaction(hasSavepoints: true, failing: "");
+        var savepoint = new Savepoint(transaction, sql: null);
+        var canceled = new CancellationToken(canceled: true);
+
+        Assert.Equal((true, true), (savepoint.SetAsync(canceled).IsCanceled, savepoint.ReleaseAsync(canceled).IsCanceled));
+        Assert.Empty(transaction.Calls);
+    }
+
     [Theory]
     [InlineData("", "savepoint insert insert release")]
     [InlineData("insert", "savepoint insert rollback")]

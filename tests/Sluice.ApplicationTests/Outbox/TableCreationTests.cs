@@ -11,11 +11,12 @@ public sealed class TableCreationTests : IDisposable
     private readonly SqliteConnection _connection = new($"Data Source={Guid.NewGuid()};Mode=Memory;Cache=Shared");
     private readonly OutboxOptions _options = new() { RetryInterval = TimeSpan.FromMilliseconds(10) };
     private readonly LogLines _log = new();
+    private int _connections;
 
     public TableCreationTests()
     {
         _connection.Open();
-        _options.UseSqlite(SqliteFactory.Instance.CreateDataSource(_connection.ConnectionString));
+        _options.UseSqlite(new WatchedSource(_connection.ConnectionString, () => _connections++));
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -26,9 +27,11 @@ public sealed class TableCreationTests : IDisposable
     [InlineData("starting started", true)]
     [InlineData("starting status", true)]
     [InlineData("starting inbox", true)]
+    [InlineData("starting event", true)]
     [InlineData("starting rollback", false)]
     [InlineData("starting rollback started", true)]
     [InlineData("started drop started inbox", false)]
+    [InlineData("script starting drop inbox", false)]
     [InlineData("off other starting started inbox", false)]
     public async Task An_empty_database_gets_its_tables_once_at_their_first_use_or_after_the_start(string steps, bool hasTables)
     {
@@ -39,17 +42,29 @@ public sealed class TableCreationTests : IDisposable
         foreach (string step in steps.Split(' '))
         {
             if (step == "other") Query("create table orders (id)");
+            if (step == "script") Query(_options.GetSchemaScript());
             if (step == "drop") Query("drop table sluice_relay");
             if (step == "starting") await tables.StartingAsync(Token);
             if (step == "started") await tables.StartedAsync(Token);
             if (step == "status") await writer.GetStatusAsync(Token);
-            if (step is not ("inbox" or "rollback")) continue;
+            if (step is not ("inbox" or "event" or "rollback")) continue;
             using DbTransaction transaction = _connection.BeginTransaction();
-            await Record.ExceptionAsync(() => new Inbox(_options) { Tables = tables }.TryAddAsync(transaction, "billing", "id", Token));
-            if (step == "inbox") await transaction.CommitAsync(Token);
+            await Record.ExceptionAsync(() => step == "event"
+                ? writer.AddAsync(transaction, "orders", "k", "v", null, Token)
+                : new Inbox(_options) { Tables = tables }.TryAddAsync(transaction, "billing", "id", Token));
+            if (step != "rollback") await transaction.CommitAsync(Token);
         }
 
         Assert.Equal(hasTables, Query(_options.Dialect.FindTables("sluice")) is not null);
+    }
+
+    [Fact]
+    public async Task Tables_that_exist_are_found_without_waiting_for_the_transactions_of_other_instances()
+    {
+        Query(_options.GetSchemaScript());
+        using DbTransaction open = _connection.BeginTransaction();
+
+        Assert.True(await Schema.CreateAsync(_options, sparesEmptyDatabase: false, Token));
     }
 
     [Fact]
@@ -60,6 +75,7 @@ public sealed class TableCreationTests : IDisposable
         await Assert.ThrowsAsync<InvalidOperationException>(() => new TableCreation(_options, _log).StartedAsync(Token));
 
         Assert.Equal(["attempt 1", "attempt 2", "attempt 4"], _log.All.Select(static line => line.Split('(', ')')[1]));
+        Assert.Equal(8, _connections);
     }
 
     public void Dispose() => _connection.Dispose();

@@ -83,6 +83,31 @@ public sealed class WithdrawnEventTests : IDisposable
     }
 
     [Fact]
+    public async Task An_overdue_event_is_not_sent_while_its_probe_fails()
+    {
+        await AddAsync("!a1");
+        _onSend = () =>
+        {
+            _onSend = static () => { };
+            throw new KafkaException(new Error(ErrorCode.NotEnoughReplicas, "", "down"));
+        };
+
+        await DrainAsync();
+
+        Assert.Empty(_sent);
+    }
+
+    [Fact]
+    public async Task A_round_of_retries_that_only_drops_an_event_has_made_progress()
+    {
+        await AddAsync("+a1 -a1");
+        using DbCommand fail = _connection.CreateCommand("update sluice_outbox set failed_ms = 1, error = 'down' where sequence = 1");
+        await fail.ExecuteNonQueryAsync(Token);
+
+        Assert.True(await CreateRelay(null!, isForRetries: true).PublishAsync(Token));
+    }
+
+    [Fact]
     public async Task The_later_rows_of_several_keys_begin_behind_the_first_of_their_events()
     {
         await AddAsync("+a1 -a1 +b1 -c1 -b1");
@@ -115,6 +140,9 @@ public sealed class WithdrawnEventTests : IDisposable
         await transaction.CommitAsync(Token);
     }
 
+    private Relay CreateRelay(IProducer<byte[], byte[]> producer, bool isForRetries) => new(
+        _options, producer, static () => true, new(_options, Stub.Of<IMeterFactory>((_, _) => _meter)), NullLogger.Instance, isForRetries);
+
     private async Task DrainAsync()
     {
         var producer = Stub.Of<IProducer<byte[], byte[]>>((_, arguments) =>
@@ -124,10 +152,9 @@ public sealed class WithdrawnEventTests : IDisposable
             else if (arguments is [_, byte[] key, string { Length: 1 } id, _]) _sent.Add($"-{(char)key[0]}{id}");
             return default(ValueTask<DeliveryResult>);
         });
-        var metrics = new OutboxMetrics(_options, Stub.Of<IMeterFactory>((_, _) => _meter));
         foreach (bool isForRetries in (bool[])[true, false])
         {
-            var relay = new Relay(_options, producer, static () => true, metrics, NullLogger.Instance, isForRetries);
+            Relay relay = CreateRelay(producer, isForRetries);
             for (bool goesOn = true; goesOn;) goesOn = await relay.PublishAsync(Token);
         }
     }

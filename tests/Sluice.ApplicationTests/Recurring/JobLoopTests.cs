@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Threading.Channels;
 using Sluice.Hosting.Recurring;
 using Xunit;
@@ -46,14 +47,17 @@ public sealed class JobLoopTests : JobHost
     }
 
     [Fact]
-    public async Task The_start_waits_for_the_first_poll_and_the_stop_for_the_last_one()
+    public async Task The_start_waits_for_the_first_poll_which_is_outside_of_its_trace_and_the_stop_for_the_last_one()
     {
         await PrepareAsync();
-        TaskCompletionSource polling = new(TaskCreationOptions.RunContinuationsAsynchronously), mayEnd = new();
+        TaskCompletionSource<Activity?> polling = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource mayEnd = new();
         using var job = new RecurringJob("job", CreateScheduler("v1", beforeSetUp: WaitAsync), _clock, Log);
 
+        using var request = new Activity("a request that starts the host");
+        request.Start();
         Task start = job.StartAsync(Token);
-        await polling.Task.WaitAsync(Token);
+        Assert.Null(await polling.Task.WaitAsync(Token));
         Task stop = job.StopAsync(Token);
         await Until.TrueAsync(() => _problem == "stopped");
         Assert.Equal((false, false), (start.IsCompleted, stop.IsCompleted));
@@ -64,7 +68,7 @@ public sealed class JobLoopTests : JobHost
 
         async Task WaitAsync(CancellationToken stopping)
         {
-            polling.SetResult();
+            polling.SetResult(Activity.Current);
             await Task.Delay(Timeout.Infinite, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _problem = "stopped";
             await mayEnd.Task;

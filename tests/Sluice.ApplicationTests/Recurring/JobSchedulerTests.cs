@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.Hosting;
+using Sluice.ApplicationTests.Hosts;
 using Sluice.Hosting.Recurring;
 using Sluice.Protocol;
 using Sluice.Testing;
@@ -33,6 +34,8 @@ public sealed class JobSchedulerTests : JobHost
         Assert.Single((await Kafka.Admin.DescribeTopicAsync(Marks, Token)).Partitions);
         Assert.Equal("compact", (await Kafka.Admin.DescribeConfigAsync(ConfigTarget.Topic(Marks), Token))["cleanup.policy"].Value);
         Assert.True(Client.Topics.IsReserved(Marks));
+        Assert.Equal(["job/clock", "job/clock", "job"], (await Cluster.Topic(Marks).ReadAsync<string>(Token)).Select(one => one.Key));
+        Assert.Equal(10, (await Kafka.Admin.DescribeTransactionsAsync([$"{Marks}.job"], Token))[0].EnsureSuccess().Timeout.TotalSeconds);
     }
 
     [Theory]
@@ -102,6 +105,16 @@ public sealed class JobSchedulerTests : JobHost
     }
 
     [Fact]
+    public async Task An_occurrence_has_the_headers_that_the_serializers_of_the_target_add()
+    {
+        SerdeRegistry serdes = new SerdeRegistry().Add(new MarkingSerde<string>());
+
+        JobMessage message = await JobMessage.CreateAsync("job", "v1", serdes, "reports", Token);
+
+        Assert.Equal(["Key=reports", "Value=reports"], message.ToOccurrence("later", 1).Headers!.Take(2).Select(static one => $"{one}"));
+    }
+
+    [Fact]
     public async Task Nothing_is_scheduled_while_the_delivery_is_paused()
     {
         await PrepareAsync();
@@ -157,6 +170,7 @@ public sealed class JobSchedulerTests : JobHost
         await WriteAsync(marks.ToRecord(mark) with { Value = "{}"u8.ToArray() });
         var damage = await Assert.ThrowsAsync<InvalidOperationException>(() => marks.ReadAsync(Token));
         Assert.StartsWith($"The last record with the key job in {Marks} is no mark.", damage.Message, StringComparison.Ordinal);
+        Assert.IsType<JsonException>(damage.InnerException);
         await WriteAsync(marks.ToRecord(mark) with { Value = null });
         Assert.Equal((true, null), (await marks.ReadAsync(Token), marks.Mark));
     }

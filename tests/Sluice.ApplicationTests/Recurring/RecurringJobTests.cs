@@ -72,13 +72,14 @@ public sealed class RecurringJobTests : IAsyncDisposable
         Task<IHost> older = StartHostAsync(Nightly, "old");
         await commit.Entered.WaitAsync(Limit, Token);
 
-        await StartHostAsync(Nightly, "new", topic: "later-2");
+        IHost newer = await StartHostAsync(Nightly, "new", topic: "later-2");
         await Until.TrueAsync(async () => await ListPendingAsync() is [_]);
         commit.Release();
         await older;
         await _cluster.AdvanceAsync(TimeSpan.FromSeconds(30), Token);
 
         Assert.Equal(["later-2 new"], await ListPendingAsync());
+        Assert.Contains("sluice-recurring:job", (await newer.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries);
     }
 
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Sluice.ApplicationTests.Workflows;
 
 /// <summary>Workflows keep their promises while callers, listeners and brokers are killed. The seed chooses the faults.</summary>
+[Trait("Category", "Slow")]
 public sealed class KillTests : IAsyncDisposable
 {
     private const string Group = "desk";

@@ -16,9 +16,10 @@ public abstract class ReplyHost : TestHost
     /// <summary>The cluster's faults don't affect this client, and it creates no topics.</summary>
     protected KafkaClient Caller { get; private set; } = null!;
 
-    protected async Task PrepareAsync(string? user = null)
+    /// <summary>A client takes a second to conclude that a topic is missing, so only the tests of that case lack the reply topic.</summary>
+    protected async Task PrepareAsync(string? user = null, bool hasReplyTopic = true)
     {
-        Cluster = await UseClusterAsync(user);
+        Cluster = await UseClusterAsync(user, hasReplyTopic ? static options => options.Topic(Replies) : null);
         Caller = Cluster.CreateUndisturbedClient();
         Builder.AddSluice();
     }

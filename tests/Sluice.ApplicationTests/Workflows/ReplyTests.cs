@@ -68,7 +68,7 @@ public sealed class ReplyTests : ReplyHost
     [Fact]
     public async Task A_caller_can_name_another_topic()
     {
-        await PrepareAsync();
+        await PrepareAsync(hasReplyTopic: false);
         App.MapTopic("orders", static (string order, Headers headers) => Task.FromResult(order + headers.GetString("tenant")))
             .WithReply("web");
         await App.StartAsync(Token);
@@ -121,7 +121,6 @@ public sealed class ReplyTests : ReplyHost
     public async Task A_listener_that_may_not_write_dead_letters_goes_on_calling_its_handler()
     {
         await PrepareAsync(user: "alice");
-        await Caller.Admin.CreateTopicAsync(Replies, cancellationToken: Token);
         await Caller.Admin.CreateAclAsync(new("User:alice", AclOperation.Read, AclResourceType.Topic, "orders"), Token);
         await Caller.Admin.CreateAclAsync(new("User:alice", AclOperation.Read, AclResourceType.Group, "g"), Token);
         await Caller.Admin.CreateAclAsync(new("User:alice", AclOperation.Write, AclResourceType.Topic, Replies), Token);
@@ -216,7 +215,7 @@ public sealed class ReplyTests : ReplyHost
     [Fact]
     public async Task Each_type_of_event_has_its_own_reply_and_a_pattern_leaves_the_replies_out()
     {
-        await PrepareAsync();
+        await PrepareAsync(hasReplyTopic: false);
         App.MapEvents("^orders.*", static events => events.On(static (Buy buy) => buy.Count).On(static (Ask ask) => (string?)null))
             .WithId("shop").WithReply();
         await App.StartAsync(Token);
@@ -233,23 +232,36 @@ public sealed class ReplyTests : ReplyHost
     [Fact]
     public async Task What_cannot_reply_is_refused_at_the_start()
     {
-        Builder.AddSluice();
+        Builder.AddSluice().AddListener<Mute>();
         App.MapTopic("a", static (string order) => Task.CompletedTask).WithReply();
         App.MapTopic("b", static (IReadOnlyList<string> orders) => orders.Count).WithReply();
         App.MapTopic("c", static (string order, MessageContext context) => order).WithReply().WithManualAck();
         App.MapTopic("d", static (string order) => order).WithReply("d", "no spaces");
+        App.MapTopic("e", static (IReadOnlyList<string> orders) => orders[0]).WithReply();
+        App.MapTopic("f", static (string order) => default(Change<Buy>?)).WithReply();
 
-        string problems = (await FailToStartAsync()).Message;
+        ConfigException failure = await FailToStartAsync();
 
-        Assert.All(
-            ["returns nothing", "doesn't return a list", "AckMode is Manual", "its own replies in d", "can't be called \"no spaces\""],
-            part => Assert.Contains(part, problems, StringComparison.Ordinal));
+        Assert.Equal(["a mute", "b e", "c", "d", "d", "f"], FindListeners(
+            "returns nothing", "doesn't return a list", "AckMode is Manual", "its own replies in d", "can't be called \"no spaces\"",
+            "is never null"));
+
+        IEnumerable<string> FindListeners(params string[] texts) => texts.Select(text => string.Join(
+            ' ',
+            failure.Problems.Where(problem => problem.Message.Contains(text, StringComparison.Ordinal))
+                .Select(static problem => problem.Key.Split(' ', ':')[^1]).Order(StringComparer.Ordinal)));
     }
 
     private static Headers SpringRequest(string topic = Replies, byte[]? partition = null)
     {
         var headers = new Headers { { "kafka_replyTopic", topic }, { "kafka_correlationId", new byte[] { 0xFF, 0, 7 } } };
         return partition is null ? headers : headers.Add("kafka_replyPartition", partition);
+    }
+
+    private sealed class Mute(Action<string> see)
+    {
+        [KafkaListener("orders", Id = "mute", SendsReplies = true)]
+        public void Handle(string order) => see(order);
     }
 
     private sealed record Buy(int Count);

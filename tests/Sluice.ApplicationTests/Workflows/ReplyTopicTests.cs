@@ -30,7 +30,7 @@ public sealed class ReplyTopicTests : ReplyHost
     [InlineData(@"^.*\.replies$", false, "orders-chat.replies orders-forum.replies orders-web.replies orders.replies")]
     public async Task A_pattern_leaves_out_replies_but_not_a_topic_that_only_has_such_a_name(string pattern, bool replies, string read)
     {
-        await PrepareAsync();
+        await PrepareAsync(hasReplyTopic: false);
         string[] replyTopics = ["orders.replies", "orders-web.replies"];
         var forAnHour = new Dictionary<string, string> { ["retention.ms"] = "3600000" };
         foreach (string topic in OwnTopics) await Caller.Admin.EnsureTopicAsync(topic, 1, -1, forAnHour, Token);

@@ -11,7 +11,7 @@ public sealed class RequestTests : ReplyHost
     [Fact]
     public async Task New_clients_get_their_first_replies_from_a_topic_with_a_short_retention()
     {
-        await PrepareAsync();
+        await PrepareAsync(hasReplyTopic: false);
         App.MapTopic("orders", static (Order order) => new Bill(order.Count * 2)).WithReply();
         await App.StartAsync(Token);
 
@@ -45,7 +45,7 @@ public sealed class RequestTests : ReplyHost
     [Fact]
     public async Task A_first_reply_arrives_in_a_topic_that_another_has_created_and_the_broker_does_not_know_yet()
     {
-        await PrepareAsync();
+        await PrepareAsync(hasReplyTopic: false);
         App.MapTopic("orders", static (string order) => $"re: {order}").WithReply();
         Cluster.Faults.On(ApiKey.CreateTopics).FromClient("caller").FailWith(ErrorCode.TopicAlreadyExists);
         await using KafkaClient kafka = Cluster.CreateClient(static config => config.ClientId = "caller");
@@ -128,7 +128,7 @@ public sealed class RequestTests : ReplyHost
     [Fact]
     public async Task A_caller_needs_no_permission_to_create_topics_and_sends_nothing_without_one_for_the_replies()
     {
-        await PrepareAsync(user: "alice");
+        await PrepareAsync(user: "alice", hasReplyTopic: false);
         await using KafkaClient alice = Cluster.CreateClientFor("alice");
         var denial = await Assert.ThrowsAsync<KafkaException>(() => alice.RequestAsync<string, string>("orders", "k", "a", Patient, Token));
         Assert.True(denial.Error.IsAuthorizationFailure);
@@ -149,7 +149,6 @@ public sealed class RequestTests : ReplyHost
     public async Task A_call_fails_at_once_if_the_replies_cannot_be_read_and_a_later_call_reads_again()
     {
         await PrepareAsync(user: "alice");
-        await Caller.Admin.CreateTopicAsync(Replies, cancellationToken: Token);
         await Caller.Admin.CreateAclAsync(new("User:alice", AclOperation.Write, AclResourceType.Topic, "orders"), Token);
         await Caller.Admin.CreateAclAsync(new("User:alice", AclOperation.Describe, AclResourceType.Topic, Replies), Token);
         await IdleAsync();
