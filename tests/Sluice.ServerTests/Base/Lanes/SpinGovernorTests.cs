@@ -132,6 +132,10 @@ public sealed class SpinGovernorTests
         Assert.True(WorkThenWait(SoonNs));
     }
 
+    [Fact]
+    public void After_mail_a_lane_also_seldom_spins_for_events_that_take_longer_than_a_wake_up() =>
+        Assert.InRange(Enumerable.Range(0, 1_000).Count(_ => WorkThenWait(LateNs, hadMail: true)), 2, 60);
+
     private int CountSpins(int events, long gapNs) => Enumerable.Range(0, events).Count(_ => WorkThenWait(gapNs));
 
     /// <summary>Runs a step with work, and the idle ones until the next event. Returns true if the lane has spun.</summary>

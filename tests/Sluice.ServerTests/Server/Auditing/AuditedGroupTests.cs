@@ -87,4 +87,23 @@ public sealed class AuditedGroupTests : AuditedNode
 
         AssertNew($"transaction.abort x: producer {open.Producer.Id} open>aborted", "transaction.abort t: producer 9 in t-0 >aborted");
     }
+
+    [Theory]
+    [InlineData("sluice-replay.g", "shell", "at letters=[3-5]", "topic.replay-letters t: letters of partition 0 >3-5")]
+    [InlineData("sluice-replay.g", "shell", "at")]
+    [InlineData("sluice-replay.g", "sluice-mirror", "at letters=[3-5]")]
+    [InlineData("g", "shell", "at letters=[3-5]")]
+    public void A_replay_of_dead_letters_is_recorded_but_not_its_copy_by_a_mirror(
+        string group, string clientId, string metadata, params string[] expected)
+    {
+        Carol.FindCoordinator(group);
+        var request = new OffsetCommitRequest
+        {
+            GroupId = group, Topics = [new() { Name = "t", Partitions = [new() { CommittedMetadata = metadata }] }],
+        };
+
+        Connect(clientId).Call<OffsetCommitResponse>(ApiKey.OffsetCommit, 9, request);
+
+        AssertNew(expected);
+    }
 }

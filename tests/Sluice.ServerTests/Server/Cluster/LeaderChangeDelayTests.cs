@@ -45,7 +45,7 @@ public sealed class LeaderChangeDelayTests
 
         Elect();
 
-        Assert.InRange(MeasureWriteMs(), 0, 150);
+        Assert.InRange(MeasureWriteMs(), 0, 70);
     }
 
     [Fact]

@@ -239,6 +239,19 @@ public sealed class LostEndTests
         bool IsReported() => First.Broker!.View.Standing.Findings.Any(static finding => finding.Kind == "replica-missing");
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    public void A_node_that_flushes_after_each_record_suspects_no_loss(int flushMessages, int findings)
+    {
+        Write(nodes: 1, flushes: false, waitsForCheckpoint: false);
+        First.Connect().AlterTopic(Topic, ("flush.messages", $"{flushMessages}"));
+
+        CutPower([First]);
+
+        Assert.Equal(findings, Findings.Length);
+    }
+
     private void Write(int nodes, bool flushes, bool waitsForCheckpoint, bool hasFlushedEarlier = false)
     {
         (string, string)[] settings =

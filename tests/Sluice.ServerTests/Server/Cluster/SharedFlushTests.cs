@@ -86,16 +86,19 @@ public sealed class SharedFlushTests
         bulk.Send(
             ApiKey.Produce, SteppedRequests.ProduceVersion,
             SteppedRequests.ProduceOf("t", led[0], Batches.Of(new string('x', 2 * JournalEntry.MaxLength))));
-        bulk.Settle();
+        Assert.True(cluster.RunUntil(() => !bulk.Pump() && bulk.BytesUnsent == 0));
+        cluster.RunUntil(static () => false, maxMs: 100); // The follower gets the large batch before the others.
+        long beganMs = cluster.NowMs;
 
-        foreach (int partition in led[1..]) leader.Connect().Produce("t", partition, Batches.Of("b"));
+        foreach (int partition in led[1..]) Assert.Equal(0, leader.Connect().Produce("t", partition, Batches.Of("b")).ErrorCode);
 
+        Assert.InRange(cluster.NowMs - beganMs, 0, 150);
         Assert.Equal(["a", "ab", "ab", "ab"], led.Select(partition => Read(leader.Connect(), partition)));
         follower.Process.Held = null;
         long flushedAtMs = cluster.NowMs;
         ProduceResponse response = bulk.Receive<ProduceResponse>(ApiKey.Produce, SteppedRequests.ProduceVersion);
         Assert.Equal(0, response.Responses[0].PartitionResponses[0].ErrorCode);
-        Assert.InRange(cluster.NowMs - flushedAtMs, 0, 50);
+        Assert.InRange(cluster.NowMs - flushedAtMs, 0, 30);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using Sluice.Metadata.Health;
 using Sluice.Server.Replicas.Tiering;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Remote;
 using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
@@ -113,5 +114,26 @@ public sealed class SharedStoreTests : TwoTieredClusters
 
         Tier(Batches.Of("b"));
         Assert.Equal(("ab", 2), (Read(), StoredSegments));
+    }
+
+    [Fact]
+    public void A_broker_looks_for_other_clusters_once_in_two_intervals_and_only_while_it_has_a_tiered_topic()
+    {
+        Start(1, "a");
+        int looks = 0;
+        Store.Faults = (method, key) =>
+        {
+            if (method == nameof(MemoryStore.List) && key.EndsWith(PresenceMark.FolderName, StringComparison.Ordinal)) looks++;
+            return StoreFault.None;
+        };
+        RunFor(2_000);
+        Assert.InRange(looks, 9, 11);
+
+        Client.DeleteTopic("t");
+        RunUntil(() => Store.Objects.Count == 0);
+        RunFor(1_000);
+        looks = 0;
+        RunFor(2_000);
+        Assert.Equal(0, looks);
     }
 }

@@ -186,6 +186,20 @@ public sealed class StoreNeedsTests : IDisposable
         Assert.Equal((true, 0, !counts), (Look(), _needs.Find(Topic).Length, Marks.Contains(mark)));
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 3)]
+    public void The_start_of_a_hold_is_stored_only_if_there_is_a_hold_and_no_mark_is_deleted_twice(long holdMs, int objects)
+    {
+        _needs = new StoreNeeds(_marks, holdMs, _time);
+        Leave(brokerId: 1, epoch: 10, seen: 10);
+        Look();
+        Assert.Equal(objects, _marks.List().Count);
+
+        _store.Faults = static (method, _) => method == nameof(MemoryStore.Delete) ? StoreFault.Refused : StoreFault.None;
+        Look();
+    }
+
     public void Dispose() => _store.Dispose();
 
     private static Uuid IdOf(long epoch) => new(0, (ulong)epoch);

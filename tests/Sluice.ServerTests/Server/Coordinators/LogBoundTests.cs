@@ -68,5 +68,5 @@ public sealed class LogBoundTests
     }
 
     private LogBoundRequests Requests(bool findsStarts) =>
-        new(NodeCoordinators.CreateLinks("test", Parts.View.Current.Settings, Parts.Seams, Parts), Loop, findsStarts);
+        findsStarts ? Parts.Groups.LogStartsOf!(Loop) : Parts.ShareStates.ClientOf(Loop).LogEnds;
 }

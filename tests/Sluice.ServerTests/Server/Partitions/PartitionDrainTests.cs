@@ -147,6 +147,22 @@ public sealed class PartitionDrainTests : IDisposable
         Assert.Equal(isr, _fixture.Proposals.Select(static proposal => string.Concat(proposal.Isr)).SingleOrDefault());
     }
 
+    [Fact]
+    public void A_write_that_comes_just_after_the_end_of_a_hold_does_not_overtake_a_held_one()
+    {
+        Partition.ReleaseClients(); // A stop releases without knowing whether writes are held.
+        Partition.HoldClients();
+        Write();
+        Partition.ReleaseClients();
+
+        _fixture.Add(1);
+        _fixture.Stage.AppendAll(_fixture.Loop);
+        Assert.Equal(0, _fixture.Log.LogEndOffset);
+        Pass(0);
+
+        Assert.Equal([0, 1], _fixture.Results.Select(static result => result.Slot));
+    }
+
     public void Dispose() => _fixture.Dispose();
 
     private void Lead(int partitionEpoch) =>

@@ -29,6 +29,27 @@ public sealed class WakeListTests
         Assert.Equal(("abcde", "ABCDEF"), (runs[fixture.Loop], runs[fixture.OtherLoop]));
     }
 
+    [Fact]
+    public void Posting_together_allocates_nothing_once_the_earlier_waiters_have_run()
+    {
+        using var fixture = new PartitionFixture();
+        var wake = new WakeList();
+        var waiter = new Waiter(fixture.Loop, static _ => { });
+        long allocatedBytes = 0;
+
+        for (int round = 0; round < 3; round++)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            wake.Add(waiter);
+            wake.Add(waiter);
+            wake.PostTogether();
+            allocatedBytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            fixture.Pass(0);
+        }
+
+        Assert.Equal(0, allocatedBytes);
+    }
+
     private sealed class Waiter(Lane lane, Action<Lane> onRun) : PartitionWaiter(lane)
     {
         public override void Run(Lane lane) => onRun(lane);

@@ -110,7 +110,7 @@ public sealed class ScheduleMemoryTests
     {
         _broker.Produce(("k", "v", _broker.In(1_000)));
         _broker.SetTarget(null);
-        _broker.Node.RunFor(100_000);
+        _broker.Node.Skip(100_000);
         _broker.Node.Disk.FlipBit("/data/later-0/00000000000000000000.log", _broker.Log.SizeBytes - 1, bit: 0);
 
         _broker.SetTarget("due");
@@ -210,6 +210,45 @@ public sealed class ScheduleMemoryTests
             _broker.Node.RunFor(ms);
             return _broker.Memory.ScheduledRecords.UsedBytes / PendingTable.BytesPerRecord;
         }
+    }
+
+    [Fact]
+    public void A_leader_whose_replay_runs_out_of_memory_frees_its_records_refuses_new_ones_and_loads_them_half_a_minute_later()
+    {
+        _broker.Produce(("k", "first", _broker.In(5_000)));
+        _broker.Node.RunFor(100);
+        var shortage = new MemoryShortage("/data/later-0") { HasBegun = true };
+        _broker.Node.Disk.Faults = shortage;
+        _broker.Produce(("k", "second", _broker.In(5_000)));
+        _broker.Node.RunFor(100);
+        shortage.HasBegun = false;
+
+        _broker.Node.RunFor(29_000);
+        Dictionary<string, double> metrics = _broker.Node.Metrics();
+        Assert.Equal(0, metrics["sluice_schedule_pending_records{topic=\"later\"}"]);
+        Assert.Equal(0, metrics["sluice_schedule_delivered_records_total{topic=\"later\",partition=\"0\"}"]);
+        Assert.Equal(ErrorCode.PolicyViolation, _broker.TryProduce([("k", "v", _broker.In(0))]));
+        Assert.Equal(ScheduleObstacle.NoMemory.Cause, _broker.List(new() { Limit = 1 }).ErrorMessage);
+        Assert.NotNull(_broker.Finding("schedule-refusing"));
+        Assert.Empty(_broker.Delivered());
+
+        _broker.Node.RunFor(2_000);
+        Assert.Equal(["first", "second"], _broker.Delivered());
+        _broker.Produce(("k", "third", _broker.In(0)));
+    }
+
+    [Fact]
+    public void A_listing_that_runs_out_of_memory_asks_the_client_to_try_again()
+    {
+        _broker.Produce(("k", "v", _broker.In(3_600_000)));
+        _broker.Node.RunFor(100);
+        _broker.Node.Disk.Faults = new MemoryShortage("/data/later-0") { HasBegun = true };
+
+        DescribeProducersResponsePartition result = _broker.List(new() { Limit = 1 });
+
+        Assert.Equal(
+            (ErrorCode.CoordinatorLoadInProgress, "The broker has no memory to read the records."),
+            ((ErrorCode)result.ErrorCode, result.ErrorMessage));
     }
 
     private static IEnumerable<(string?, string, string)> Cancel(IEnumerable<int> ids, string key = "k") =>

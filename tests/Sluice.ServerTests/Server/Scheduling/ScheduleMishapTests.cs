@@ -128,7 +128,7 @@ public sealed class ScheduleMishapTests
     {
         Produce("a", In(1_000));
 
-        _node.RunFor(200_000);
+        _node.Skip(200_000);
 
         Assert.Equal(["a"], Delivered());
         Assert.Equal(Log.LogEndOffset, Log.LogStartOffset);
@@ -141,7 +141,7 @@ public sealed class ScheduleMishapTests
         long offset = Produce("lasting", In(86_400_000));
         for (int i = 0; i < 4; i++) Produce(new string('x', 500_000), In(0));
 
-        _node.RunFor(300_000);
+        _node.Skip(300_000);
 
         Assert.InRange(Log.LogStartOffset, offset + 5, long.MaxValue);
         Assert.Equal(offset, Assert.Single(List().Scheduled.Records).Offset);

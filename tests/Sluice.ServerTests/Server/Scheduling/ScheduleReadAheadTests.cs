@@ -54,6 +54,18 @@ public sealed class ScheduleReadAheadTests
         Assert.Equal(takenBytes, Memory.UsedBytes);
     }
 
+    [Fact]
+    public void A_batch_is_read_once_for_all_its_records_that_are_due_within_half_a_minute()
+    {
+        Produce([("a", _node.NowMs + 3_000), ("b", _node.NowMs + 10_000)]);
+        _node.RunFor(2_900);
+
+        _node.Disk.FlipBit("/data/later-0/00000000000000000000.log", 70, bit: 0);
+        _node.RunFor(7_200);
+
+        Assert.Equal(["a", "b"], Delivered());
+    }
+
     private void Produce(IEnumerable<(string Value, long DueMs)> records)
     {
         var batch = ScheduleRecords.Batch(records.Select(static one => ((string?)"k", one.Value, ScheduleRecords.At(one.DueMs))), new());

@@ -1,4 +1,5 @@
 using System.Text;
+using Sluice.Metadata.Scheduling;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
@@ -163,14 +164,15 @@ public sealed class ScheduleSearchTests
     }
 
     [Theory]
-    [InlineData("trim", ErrorCode.CoordinatorLoadInProgress)]
-    [InlineData("deletion", ErrorCode.NotLeaderOrFollower)]
-    public void A_listing_whose_records_go_before_they_are_read_asks_the_client_to_try_again(string change, ErrorCode error)
+    [InlineData("trim", false, ErrorCode.CoordinatorLoadInProgress)]
+    [InlineData("trim", true, ErrorCode.CoordinatorLoadInProgress)]
+    [InlineData("deletion", false, ErrorCode.NotLeaderOrFollower)]
+    public void A_listing_whose_records_go_before_they_are_read_asks_the_client_to_try_again(string change, bool isSearch, ErrorCode error)
     {
         _broker.Produce(("k", "v", _broker.In(HourMs)));
         _broker.Node.Scheduler.Held = static lane => lane.StartsWith("pool-", StringComparison.Ordinal);
         SteppedClient client = _broker.Node.Connect();
-        client.Send(ApiKey.DescribeProducers, 0, SchedulingNode.Ask(new() { Limit = 1 }));
+        client.Send(ApiKey.DescribeProducers, 0, SchedulingNode.Ask(isSearch ? ByKey("k") : new() { Limit = 1 }));
         _broker.Node.RunFor(100);
 
         if (change == "trim") _broker.Client.DeleteRecords("later", 0, 1);
@@ -194,6 +196,47 @@ public sealed class ScheduleSearchTests
         for (long next = 0; ScheduleLog.ReadNext(in header, ref records, ref next);) offsets.Add(records.Offset);
 
         Assert.Equal([0, 2, 3], offsets);
+    }
+
+    [Fact]
+    public void A_tombstone_is_listed_without_a_value()
+    {
+        _broker.Client.AlterTopic("later", (ScheduleSettings.Delay, $"{HourMs}"));
+        using var batch = new RecordBatchBuilder(new RecordBatchSettings());
+        batch.Append(_broker.Node.NowMs, [(byte)'k'], null, []);
+        _broker.Client.Produce("later", 0, batch.Build());
+
+        DescribeProducersResponseScheduledRecord listed = Assert.Single(_broker.List(ByKey("k")).Scheduled.Records);
+
+        Assert.Equal((null, -1), (listed.Value, listed.ValueBytes));
+    }
+
+    [Fact]
+    public void Pages_of_one_record_list_each_record_once_although_all_are_due_together()
+    {
+        _broker.Produce(Enumerable.Repeat(((string?)"k", "v", _broker.In(HourMs)), 3));
+        var query = new DescribeProducersRequestScheduled { Limit = 1 };
+        List<(long Offset, bool HasMore)> pages = [];
+
+        for (int i = 0; i < 3; i++)
+        {
+            DescribeProducersResponseScheduled page = _broker.List(query).Scheduled;
+            (query.AfterDueMs, query.AfterOffset) = (page.Records[0].DueMs, page.Records[0].Offset);
+            pages.Add((query.AfterOffset, page.HasMore));
+        }
+
+        Assert.Equal([(0, true), (1, true), (2, false)], pages);
+    }
+
+    [Fact]
+    public void A_record_is_found_by_its_key_and_id_only_if_it_also_has_the_offset_that_is_asked_for()
+    {
+        _broker.Produce(("k", "first", _broker.In(HourMs, "a")), ("k", "second", _broker.In(HourMs, "b")));
+
+        Assert.Equal(
+            ["second", "", "second"],
+            ((long[])[-1, 0, 1]).Select(offset => string.Concat(
+                Values(_broker.List(new() { Limit = 9, Key = [(byte)'k'], Id = [(byte)'b'], Offset = offset }).Scheduled))));
     }
 
     private static DescribeProducersRequestScheduled ByKey(string key, int limit = 100) =>

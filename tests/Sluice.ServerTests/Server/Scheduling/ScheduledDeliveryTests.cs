@@ -162,14 +162,14 @@ public sealed class ScheduledDeliveryTests
         Produce("k", "soon", In(600_000));
         for (int i = 0; i < 4; i++) Produce("k", new string('x', 500_000), In(0));
 
-        _node.RunFor(240_000);
+        _node.Skip(240_000);
         Assert.InRange(LogStart(), 7, long.MaxValue);
         Produce("k", "", "sluice-schedule-cancel=b");
         _node.RunFor(1_000);
         Restart();
 
         Assert.Equal([2, 0], List().Records.Select(static record => record.Offset));
-        _node.RunFor(400_000);
+        _node.Skip(400_000);
         Assert.Equal(["soon"], Delivered()[4..]);
     }
 

@@ -25,6 +25,14 @@ public sealed class ServerPropertiesTests
         Assert.Equal("line 2: \\u must be followed by four hexadecimal digits (s.properties)", e.Message);
     }
 
+    [Fact]
+    public void A_file_that_is_no_text_is_reported_with_its_line()
+    {
+        var e = Assert.Throws<SettingsException>(() => ServerProperties.FromFile("a=1\n\0"u8, "s.properties"));
+
+        Assert.Matches(@"^line 2: this is not UTF-8 text\. .* \(s\.properties\)$", e.Message);
+    }
+
     private static IEnumerable<string> Read(string text) =>
         ServerProperties.FromFile(Encoding.UTF8.GetBytes(text), "f").All.Select(s => $"{s.Name}={s.Value} {s.Origin}");
 }

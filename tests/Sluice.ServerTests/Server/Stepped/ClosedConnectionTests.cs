@@ -104,7 +104,7 @@ public sealed class ClosedConnectionTests
     {
         _node.Connect().Close();
         SteppedClient idle = _node.Connect();
-        _node.RunFor(_node.Settings.Network.ConnectionsMaxIdleMs + 1);
+        _node.Skip(_node.Settings.Network.ConnectionsMaxIdleMs + 1);
         idle.Settle();
         _node.Connect().Settle();
         _node.Stop();

@@ -150,7 +150,7 @@ public sealed class ColdReadTests
         _node.RunUntilIdle();
 
         producer.Call<DeleteTopicsResponse>(ApiKey.DeleteTopics, 5, new DeleteTopicsRequest { TopicNames = ["t"], TimeoutMs = 1000 });
-        _node.RunFor(120_000);
+        _node.Skip(120_000);
         Assert.Equal(others, files.OpenCount);
         _node.AssertAlive();
     }
@@ -208,7 +208,7 @@ public sealed class ColdReadTests
     /// <summary>Advances the clock until no records count as recent, and empties the page cache.</summary>
     private void MakeCold()
     {
-        _node.RunFor(120_000);
+        _node.Skip(120_000);
         _node.Disk.DropCaches();
         _watch.IsWatching = true;
     }

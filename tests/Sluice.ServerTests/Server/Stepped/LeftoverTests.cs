@@ -109,7 +109,7 @@ public sealed class LeftoverTests
         node.Start();
         Assert.NotEmpty(Deleted(node));
 
-        node.RunFor(500_000);
+        node.Skip(500_000);
 
         Assert.Empty(Deleted(node));
     }

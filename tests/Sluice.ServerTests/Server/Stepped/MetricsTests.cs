@@ -102,7 +102,7 @@ public sealed class MetricsTests
         _client.AlterBrokers(("sluice.metrics.partitions.enable", "false"));
         Assert.Equal(0, _node.Metrics()["sluice_group_stuck_partitions" + ofGroup]);
         Commit("readers", "t", partition: 1, offset: 2);
-        _node.RunFor(5 * 60_000);
+        _node.Skip(5 * 60_000);
 
         Dictionary<string, double> metrics = _node.Metrics();
         Assert.DoesNotContain(metrics.Keys, static series => series.Contains("partition=", StringComparison.Ordinal));

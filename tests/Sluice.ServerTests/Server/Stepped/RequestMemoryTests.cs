@@ -317,7 +317,7 @@ public sealed class RequestMemoryTests
     [Fact]
     public void A_fetch_that_has_waited_and_runs_out_of_memory_ends_only_its_connection()
     {
-        var shortage = new Shortage();
+        var shortage = new MemoryShortage();
         SteppedNode node = SteppedNode.Running(1, new SteppedOptions { Faults = shortage });
         SteppedClient producer = node.Connect("producer");
         producer.CreateTopic("topic");
@@ -384,14 +384,5 @@ public sealed class RequestMemoryTests
         Assert.Equal(7, missing.Index);
         Assert.NotEqual(ErrorCode.None, (ErrorCode)missing.ErrorCode);
         return written.BaseOffset;
-    }
-
-    /// <summary>While it lasts, whoever reads from a file finds no memory.</summary>
-    private sealed class Shortage : IDiskFaults
-    {
-        public bool HasBegun { get; set; }
-
-        public DiskFault Before(in DiskOperation operation) =>
-            HasBegun && operation.Kind == DiskOperationKind.Read ? throw new InsufficientMemoryException() : default;
     }
 }

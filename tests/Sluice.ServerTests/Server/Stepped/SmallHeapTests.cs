@@ -88,10 +88,10 @@ public sealed class SmallHeapTests
     {
         (SteppedNode node, SteppedClient client) = Start(TinyHeap);
         int refused = FillWithProducers(client);
-        node.RunFor(14 * 60_000);
+        node.Skip(14 * 60_000);
         Assert.Equal(ErrorCode.NotEnoughReplicas, Write(node.Connect(), refused + 1, sequence: 0));
 
-        node.RunFor(2 * 60_000);
+        node.Skip(2 * 60_000);
         Assert.Equal(ErrorCode.None, Write(node.Connect(), refused + 1, sequence: 0));
         Assert.Contains(node.Log.Lines, static line => line.Contains("longest idle producers", StringComparison.Ordinal));
     }

@@ -14,6 +14,7 @@ namespace Sluice.Tests.Storage.Crashes;
 public sealed class FormatCrashTests(ITestOutputHelper output)
 {
     private static readonly string[] Directories = ["/a", "/meta"];
+    private static readonly BrokerSettings Settings = ReadSettings("log.dirs=/a\nmetadata.log.dir=/meta");
     private static readonly FormatRequest Request =
         new() { ClusterId = "MkU3OEVBNTcwNTJENDM2Qk", Standalone = true, IgnoreFormatted = true };
 
@@ -37,16 +38,29 @@ public sealed class FormatCrashTests(ITestOutputHelper output)
         Assert.True(recorder.Count > 300);
     }
 
-    private static void Format(MemoryDisk disk)
+    [Fact]
+    public void A_folder_that_a_restart_of_the_machine_may_empty_is_not_formatted_unless_the_settings_name_it()
+    {
+        var disk = new MemoryDisk();
+        var formatter = new StorageFormatter(ReadSettings(dataFolders: ""), disk, nowMs: 1000, new Prng(3));
+
+        var refusal = Assert.Throws<StorageFormatException>(() => formatter.Format(Request, TextWriter.Null));
+
+        Assert.StartsWith("log.dirs is not set", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static void Format(MemoryDisk disk) =>
+        new StorageFormatter(Settings, disk, nowMs: 1000, new Prng(3)).Format(Request, TextWriter.Null);
+
+    private static BrokerSettings ReadSettings(string dataFolders)
     {
         string[] lines =
         [
-            "process.roles=broker,controller", "node.id=1", "controller.listener.names=CONTROLLER", "log.dirs=/a", "metadata.log.dir=/meta",
+            "process.roles=broker,controller", "node.id=1", "controller.listener.names=CONTROLLER", dataFolders,
             "listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093", "controller.quorum.bootstrap.servers=127.0.0.1:9093",
         ];
         var properties = ServerProperties.FromFile(Encoding.UTF8.GetBytes(string.Join('\n', lines)), "server.properties");
-        var formatter = new StorageFormatter(BrokerSettings.Read(properties, "here"), disk, nowMs: 1000, new Prng(3));
-        formatter.Format(Request, TextWriter.Null);
+        return BrokerSettings.Read(properties, "here");
     }
 
     private static bool IsFormatted(MemoryDisk disk, string directory) =>

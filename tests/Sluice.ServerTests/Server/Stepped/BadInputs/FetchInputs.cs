@@ -174,7 +174,7 @@ internal static class FetchInputs
         FetchRequest request = SteppedRequests.FetchOf("t", (1, end));
         (request.MaxWaitMs, request.MinBytes) = (int.MaxValue, int.MaxValue);
         bench.Send(bench.Client.Frame(ApiKey.Fetch, 12, request));
-        bench.Node.RunFor(290_000);
+        bench.Node.Skip(290_000);
         Assert.Null(bench.Client.TryReceive<FetchResponse>(ApiKey.Fetch, 12));
         bench.Node.RunFor(20_000);
         Assert.Equal(ErrorCode.None, (ErrorCode)Only(bench.Client.TryReceive<FetchResponse>(ApiKey.Fetch, 12)!).ErrorCode);

@@ -28,7 +28,7 @@ internal static class FramingInputs
         Hint("GET / HTTP/1.1\r\n\r\n", "HTTP"),
         Hint("\u0016\u0003\u0001\u0002\u0000\u0001\u0000\u0001", "TLS"),
         Hint("PROXY TCP4 1.2.3.4 5.6.7.8 1 2\r\n", "PROXY"),
-        new("half a frame and then a byte every nine minutes", DrippingFrame),
+        new("half a frame and then silence", SilentHalfFrame),
         new("a frame, half a frame, and the end", HalfFrameAndEnd),
         new("a request that waits for long, and the end", WaitingRequestAndEnd),
         new("10,000 pipelined requests of a client that does not read", Pipelined) { IsExpensive = true },
@@ -106,7 +106,7 @@ internal static class FramingInputs
         }
         Assert.Contains(clients, c => c.BytesUnsent > 0);
         bench.Node.AssertAlive();
-        for (int second = 0; second < 240; second++)
+        for (int second = 0; second < 240 && !clients.TrueForAll(static c => c.IsClosed); second++)
         {
             bench.Node.RunFor(1_000);
             foreach (SteppedClient client in clients) client.Pump();
@@ -114,10 +114,10 @@ internal static class FramingInputs
         Assert.All(clients, c => Assert.True(c.IsClosed, "a frame that does not come on holds its memory"));
     }
 
-    private static void DrippingFrame(BadInputBench bench)
+    private static void SilentHalfFrame(BadInputBench bench)
     {
         bench.Send([0, 0, 0, 40, 0, 18, 0, 3]);
-        bench.Node.RunFor(9 * 60_000);
+        bench.Node.RunFor(31_000);
         bench.ExpectClosed();
     }
 

@@ -98,7 +98,7 @@ public sealed class LogCleanerTests
         _node.Node!.View.Topics.Find("c")![0]!.Directory!.Writes.OnEnded(now.PlusMs(-40), now);
 
         Assert.Equal(ErrorCode.None, _client.AlterTopic("c", ("retention.ms", "1")));
-        _node.RunFor(20 * 60_000);
+        _node.Skip(20 * 60_000);
 
         Assert.Equal(1, _node.Node!.View.Topics.Find("c")![0]!.LogStartOffset);
     }

@@ -66,7 +66,7 @@ public sealed class HostilePeerTests
         Assert.True(honest.All(peer => peer.Responses > Rounds / 2));
         foreach (HonestPeer peer in honest) peer.Leave();
         foreach (HostilePeer peer in hostile) peer.Leave();
-        node.RunFor(700_000);
+        node.Skip(700_000);
         AssertNothingIsHeld(node);
         Assert.Empty(node.Log.Errors);
         node.AssertAlive();

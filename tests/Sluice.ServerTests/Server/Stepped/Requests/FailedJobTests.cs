@@ -149,6 +149,28 @@ public sealed class FailedJobTests
         Assert.Equal((1, 2, $"{letterBytes}"), (topic.NumPartitions, topic.ReplicationFactor, topic.Configs[^1].Value));
     }
 
+    [Fact]
+    public void The_topic_of_the_letters_takes_the_largest_job_that_its_source_takes()
+    {
+        _admin.AlterTopic("t", ("max.message.bytes", $"{64 << 20}"));
+
+        CountDeliveries();
+
+        Assert.Equal("a", ReadLetters());
+        Assert.Equal((64 << 20) + (64 << 10), _node.Node!.Parts.View.Current.TopicSettings.Of(Letters).MaxMessageBytes);
+    }
+
+    [Fact]
+    public void A_group_can_ask_for_letters_without_a_copy()
+    {
+        _admin.AlterGroup("g", (CopySetting, "false"));
+
+        CountDeliveries();
+        _node.RunFor(5_000);
+
+        Assert.Null(Assert.Single(_admin.ReadLetters(Letters)).Value);
+    }
+
     /// <summary>Starts one worker after the other, until one gets nothing. Each crashes after its fetch.</summary>
     private int CountDeliveries()
     {

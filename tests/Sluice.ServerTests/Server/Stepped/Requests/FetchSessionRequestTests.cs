@@ -107,7 +107,7 @@ public sealed class FetchSessionRequestTests
         int[] small = [Ask(0, 0, (0, 0)).SessionId, Ask(0, 0, (0, 0)).SessionId];
         Assert.Equal(0, Ask(0, 0, (0, 0), (1, 0)).SessionId);
 
-        _node.RunFor(121_000);
+        _node.Skip(121_000);
         Assert.All(small, id => Assert.Equal(ErrorCode.None, (ErrorCode)Ask(id, 1).ErrorCode));
 
         Assert.NotEqual(0, Ask(0, 0, (0, 0), (1, 0)).SessionId);
@@ -121,7 +121,7 @@ public sealed class FetchSessionRequestTests
         FetchResponse without = Ask(0, 0, (0, 0));
         Assert.Equal((0, 1), (without.SessionId, Partitions(without).Length));
 
-        _node.RunFor(119_000);
+        _node.Skip(119_000);
         Assert.Equal(ErrorCode.None, (ErrorCode)Ask(second, 1).ErrorCode);
         _node.RunFor(2_000);
         Assert.NotEqual(0, Ask(0, 0, (0, 0)).SessionId);

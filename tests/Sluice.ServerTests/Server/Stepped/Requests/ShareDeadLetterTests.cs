@@ -246,6 +246,20 @@ public sealed class ShareDeadLetterTests
         Assert.Equal("0:a", ReadLetters());
     }
 
+    [Fact]
+    public void A_record_of_more_than_a_megabyte_is_copied()
+    {
+        string large = new('x', 1_100_000);
+        CreateLetterTopic(("max.message.bytes", "2000000"));
+        _admin.AlterTopic("t", ("max.message.bytes", "2000000"));
+        Say(Take("0-2#1"), 0, 2, Accept);
+        _admin.Produce("t", 0, Batches.Of(large));
+
+        Say(Take("3-3#1"), 3, 3, Reject);
+
+        Assert.Equal($"3:{large}", ReadLetters());
+    }
+
     private void CreateLetterTopic(params (string, string)[] configs) =>
         _admin.CreateTopic(Letters, 1, [(EnableSetting, "true"), .. configs]);
 

@@ -44,9 +44,9 @@ public sealed class TopicActivityTests
         kcat.Produce("t", 0, Batch);
         kcat.Close();
 
-        node.RunFor(14 * 60_000);
+        node.Skip(14 * 60_000);
         Assert.Equal(0, Assert.Single(Describe(node.Connect()).Clients).BytesPerSecond);
-        node.RunFor(3 * 60_000);
+        node.Skip(3 * 60_000);
         Assert.True(Describe(node.Connect()) is { Clients: [], IsTruncated: false, PeriodMs: ActivityTable.KeptMs });
         Assert.Equal(0, node.Metrics()[UsedBytes]);
     }
@@ -61,7 +61,7 @@ public sealed class TopicActivityTests
         int session = consumer.Fetch(first).SessionId;
         for (int epoch = 1; epoch <= 4; epoch++)
         {
-            node.RunFor(5 * 60_000);
+            node.Skip(5 * 60_000);
             Assert.Empty(consumer.Fetch(new FetchRequest { SessionId = session, SessionEpoch = epoch, MaxBytes = 1_000 }).Responses);
         }
 
