@@ -56,10 +56,11 @@ public sealed class ChangeWriterTests : IAsyncLifetime
             await writer.WriteAsync(table, Insert("aborted"));
         }
 
+        var statuses = await _cluster.Topic("__sluice_pipe.shop").WaitForAsync<string>(3, SluiceProgram.Patience);
         Assert.Equal(
             ["{'isRunning':true,'lagBytes':100}", "{'isRunning':true,'lagBytes':1}", "{'isRunning':false,'lagBytes':0}"],
-            (await _cluster.Topic("__sluice_pipe.shop").WaitForAsync<string>(3)).Select(static one => one.Value!.Replace('"', '\'')));
-        var records = await _cluster.Topic("shop.s.t").WaitForAsync<string>(3);
+            statuses.Select(static one => one.Value!.Replace('"', '\'')));
+        var records = await _cluster.Topic("shop.s.t").WaitForAsync<string>(3, SluiceProgram.Patience);
         Assert.Equal(openBytes, records.Select(static one => (long)one.Key!.Length + one.Value!.Length));
         Assert.Equal([new("shop.s.t", Records: 3, DeadLetters: 0, Lag: null)], _source.Report.Topics);
     }
@@ -74,7 +75,7 @@ public sealed class ChangeWriterTests : IAsyncLifetime
             await writer.WriteAsync(table, Insert(value));
         await writer.CommitAsync();
 
-        var records = await _cluster.Topic("shop.s.t").WaitForAsync<string>(4);
+        var records = await _cluster.Topic("shop.s.t").WaitForAsync<string>(4, SluiceProgram.Patience);
         Assert.Equal([null, "[]", "[]", "[\"v\"]"], records.Select(static one => one.Headers.GetString("sluice-unavailable-columns")));
     }
 
