@@ -14,9 +14,8 @@ internal sealed class RowChangeSerde<T>(ISerde<T> rows) : ISerde<Change<T>>
     private const string Letters = "?rcudt";
 
     /// <summary>Reads a row that lacks columns for a good reason, even if the type's members are <c>required</c>.</summary>
-    private ISerde<T> PartialRows => field ??= rows is not JsonSerde<T> { Contracts.Given: { } given } ? rows : new SerdeRegistry()
-        .UseJson(new JsonSerializerOptions(given) { TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(RequireNothing) })
-        .Get<T>();
+    private ISerde<T> PartialRows => field ??=
+        rows is JsonSerde<T> { Contracts.Given: { } given } ? new SerdeRegistry().UseJson(AllowMissingColumns(given)).Get<T>() : rows;
 
     public Change<T> Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context)
     {
@@ -72,13 +71,19 @@ internal sealed class RowChangeSerde<T>(ISerde<T> rows) : ISerde<Change<T>>
         return data[start..(int)reader.BytesConsumed];
     }
 
+    /// <summary>
+    /// Where the writer omits members, an unknown column is no sign that a missing one was renamed. A row that has none of the type's
+    /// members still fails, so a delete with a renamed key is not read as the delete of the key 0.
+    /// </summary>
+    private static JsonSerializerOptions AllowMissingColumns(JsonSerializerOptions given) => new(given)
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+        TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(RequireNothing),
+    };
+
     private static void RequireNothing(JsonTypeInfo contract)
     {
         foreach (JsonPropertyInfo member in contract.Properties) member.IsRequired = false;
-        // A column that the class doesn't have is no sign that a missing one was renamed.
-        bool allowsUnknown = contract.Options.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
-        if (allowsUnknown && contract.Type == typeof(T) && contract.Kind == JsonTypeInfoKind.Object)
-            contract.UnmappedMemberHandling ??= JsonUnmappedMemberHandling.Skip;
     }
 
     /// <summary>The placeholder is a string whatever the column's type, so it is left out for the members that can't take one.</summary>

@@ -54,6 +54,10 @@ public sealed class RowChangeSerdeTests
     }
 
     [Fact]
+    public void A_deleted_row_whose_key_has_another_name_is_not_read_as_the_key_zero() =>
+        Assert.Throws<JsonException>(() => Serde.FromText("""{"before":{"order_no":1},"op":"d"}"""));
+
+    [Fact]
     public void A_row_whose_text_only_contains_the_placeholder_needs_all_its_required_members() => Assert.Throws<JsonException>(
         () => Serde.FromText("""{"after":{"id":1,"text":"see __debezium_unavailable_value"},"op":"u"}"""));
 
