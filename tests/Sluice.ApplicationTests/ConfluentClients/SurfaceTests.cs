@@ -33,7 +33,7 @@ public sealed class SurfaceTests
     [InlineData(typeof(ConsumerConfig))]
     public void Each_setting_has_documentation(Type config)
     {
-        string documentation = File.ReadAllText(Path.ChangeExtension(config.Assembly.Location, "xml"));
+        string documentation = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Sluice.Confluent.xml"));
 
         Assert.All(
             config.GetProperties(),
