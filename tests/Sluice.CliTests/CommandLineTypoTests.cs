@@ -20,6 +20,20 @@ public sealed class CommandLineTypoTests
         Assert.Contains(suggestion, line, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("postgres://ann:secret@db/shop", "postgres://…")]
+    [InlineData("postgres://db/shop?password=secret", "postgres://…")]
+    [InlineData("postgres://ann:se://cret@db/shop", "postgres://…")]
+    [InlineData("postgres://db/shop", "postgres://db/shop")]
+    public void An_unknown_word_is_not_repeated_if_it_is_a_URL_that_can_have_a_password(string word, string shown)
+    {
+        using var text = new StringWriter();
+
+        Assert.Equal(ExitCode.Usage, CommandLine.Run([word], new Terminal(text, text)));
+
+        Assert.StartsWith($"error: '{shown}' is unknown here.", text.ToString(), StringComparison.Ordinal);
+    }
+
     /// <summary>Otherwise later tests would continue on the socket thread, and hang when they wait for the output of a process.</summary>
     [Fact]
     public void A_mistyped_command_for_a_node_does_not_change_the_sockets_of_the_calling_process()
