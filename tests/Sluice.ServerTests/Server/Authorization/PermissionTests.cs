@@ -90,6 +90,29 @@ public sealed class PermissionTests
         AssertDenied(_alice.Receive<FetchResponse>(ApiKey.Fetch, 12));
     }
 
+    [Theory]
+    [InlineData(30)]
+    [InlineData(249)]
+    public void Only_those_who_may_read_a_topic_may_read_its_failed_jobs_however_long_the_name_is(int length)
+    {
+        string letters = "sluice-failed.t".PadLeft(length, 'x');
+        _admin.CreateTopic(letters);
+        _admin.CreateAcls(SteppedAcls.Of("alice", AclOperation.Read, letters), SteppedAcls.Of("bob", AclOperation.Read, letters));
+
+        Assert.Equal(0, _alice.Fetch(letters, 0, 0).ErrorCode);
+        Assert.Equal(Denied, _node.Connect().LogIn("bob").Fetch(letters, 0, 0).ErrorCode);
+    }
+
+    [Fact]
+    public void A_group_that_is_named_like_a_topic_of_failed_jobs_needs_only_its_own_permission()
+    {
+        const string group = "sluice-failed.g";
+        _admin.CreateAcls(SteppedAcls.Of("alice", AclOperation.Read, group, AclResourceType.Group));
+        _alice.FindCoordinator(group);
+
+        Assert.Equal(ErrorCode.None, _alice.CommitOffset(group, "t", 0, 1));
+    }
+
     [Fact]
     public void Another_user_can_neither_use_nor_close_a_fetch_session()
     {

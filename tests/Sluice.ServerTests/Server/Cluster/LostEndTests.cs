@@ -123,6 +123,39 @@ public sealed class LostEndTests
     }
 
     [Fact]
+    public void Turning_flushing_on_lowers_the_high_watermarks_only_of_the_topics_that_flush()
+    {
+        Write(nodes: 1, flushes: false, waitsForCheckpoint: true);
+        First.Connect().CreateTopic("unflushed", 1, NoFlushing.OfTopic);
+        _cluster.RunUntil(static () => false, maxMs: 500);
+        Assert.Equal(0, First.Connect().Produce("unflushed", 0, Batches.Of("a", "b")).ErrorCode);
+        _cluster.RunUntil(static () => false, maxMs: 2_500);
+        First.Configure((OwnSettings.FlushBeforeAck, "true"));
+        First.Crash(CrashPolicies.LoseUnsynced);
+
+        First.Start();
+        WaitFor(() => new FlushingFile(First.Disk, First.LogDirs[0]).Exists);
+
+        var offsets = new OffsetCheckpointFile(First.Disk, $"{First.LogDirs[0]}/{OffsetCheckpointFile.HighWatermarkName}").Read();
+        Assert.Equal((0, 2), (offsets[new(Topic, 0)], offsets[new("unflushed", 0)]));
+    }
+
+    [Fact]
+    public void A_follower_with_an_empty_folder_copies_the_records_again_and_reports_no_missing_replica()
+    {
+        Write(nodes: 3, flushes: true, waitsForCheckpoint: true);
+        SteppedMember follower = _cluster.Members.First(one => one != Leader);
+        follower.Kill();
+        follower.Disk.DeleteDirectory($"{follower.LogDirs[0]}/t-0");
+        follower.Disk.CreateDirectory($"{follower.LogDirs[0]}/t-0");
+
+        Start([follower]);
+
+        Assert.Equal(3, follower.Broker!.View.Topics.Find(Topic)![0]!.Log?.LogEndOffset);
+        Assert.DoesNotContain(follower.Broker.View.Standing.Findings, static finding => finding.Kind == "replica-missing");
+    }
+
+    [Fact]
     public void A_node_that_did_flush_goes_on_after_the_committed_offsets_that_it_lacks()
     {
         Write(nodes: 1, flushes: true, waitsForCheckpoint: true);

@@ -34,6 +34,20 @@ public sealed class LogFlusherTests
     }
 
     [Fact]
+    public void A_log_that_flushes_alone_lists_a_resume_point_at_its_flushed_end()
+    {
+        SteppedNode node = SteppedNode.Running();
+        node.Disk.ResumeIntervalBytes = 1_000;
+        SteppedClient client = node.Connect();
+        client.CreateTopic("t");
+
+        client.Produce("t", 0, Batches.Of("a", new string('b', JournalEntry.MaxLength)));
+        node.RunUntilIdle();
+
+        Assert.Equal(2, node.Node!.View.Topics.Find("t")![0]!.Log!.State.Inventory.ResumePoint?.EndOffset);
+    }
+
+    [Fact]
     public void A_topic_is_flushed_in_the_interval_of_flush_ms()
     {
         SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(("log.flush.scheduler.interval.ms", "100")));

@@ -102,6 +102,23 @@ public sealed class ReplicaStartTests : IDiskFaults
     }
 
     [Fact]
+    public void What_a_killed_node_had_not_flushed_is_flushed_at_a_start_that_turns_flushing_on()
+    {
+        SteppedClient client = _node.Connect();
+        client.CreateTopic("t", 1, NoFlushing.OfTopic);
+        client.Produce("t", 0, Batches.Of("a"));
+        _node.Scheduler.Held = static lane => lane.StartsWith("flusher-", StringComparison.Ordinal);
+        client.AlterTopic("t", (NoFlushing.OfTopic.Name, "true"));
+        _node.Kill();
+
+        _node.Start();
+        _node.Crash(CrashPolicies.LoseUnsynced);
+        _node.Start();
+
+        Assert.Equal([(0, "a")], _node.Connect().ReadAll("t"));
+    }
+
+    [Fact]
     public void A_log_directory_within_another_is_left_alone()
     {
         SteppedNode outer = SteppedNode.Running(options: SteppedOptions.With(("log.dirs", "/data"), ("metadata.log.dir", "/data/meta-1")));
