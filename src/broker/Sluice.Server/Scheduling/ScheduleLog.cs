@@ -145,8 +145,46 @@ internal sealed class ScheduleLog(Partition partition, PartitionLeader leadershi
 
     private BoundedBuffer CreatePlainBuffer() => new(partition.Directory?.MaxBatchBytes ?? 0);
 
-    /// <summary>Reads at least one whole batch, or nothing if there is none below <paramref name="upper"/>.</summary>
+    /// <summary>Returns the size of the first batches, up to one that doesn't begin where the batch before it ends.</summary>
+    private static int MeasureAdjoining(ReadOnlySpan<byte> batches, long nextOffset)
+    {
+        int size = 0;
+        while (RecordBatchView.TryRead(batches[size..], out RecordBatchView batch) && batch.Header.BaseOffset == nextOffset)
+            (size, nextOffset) = (size + batch.Bytes.Length, batch.Header.NextOffset);
+        return size;
+    }
+
+    /// <summary>
+    /// Reads at least one whole batch, or nothing if there is none below <paramref name="upper"/>.
+    /// <para>No checksum covers a batch's offset, and the log doesn't check what this process has just written. But a batch that has moved
+    /// leaves a gap, and the log checks a segment when a read begins in a gap. So each read ends before a gap. The first batch may have
+    /// moved onto the wanted offset, so the offsets on both sides of that batch are looked up.</para>
+    /// </summary>
     private ErrorCode Read(long offset, long upper, int maxBytes, BoundedBuffer into, List<AbortedTxn>? aborted)
+    {
+        if (Fetch(offset, upper, maxBytes, into, aborted, copies: true) is var error and not ErrorCode.None) return error;
+        if (!RecordBatchView.TryRead(into.Written, out RecordBatchView batch)) return ErrorCode.None;
+
+        RecordBatchHeader first = batch.Header;
+        into.Truncate(MeasureAdjoining(into.Written, first.BaseOffset));
+        return LookUpNeighbours(first);
+    }
+
+    private ErrorCode LookUpNeighbours(in RecordBatchHeader batch)
+    {
+        if (ReadEnds() is not { } ends) return ErrorCode.NotLeaderOrFollower;
+        using var scratch = new BoundedBuffer(int.MaxValue);
+        foreach (long offset in (ReadOnlySpan<long>)[batch.BaseOffset - 1, batch.NextOffset])
+        {
+            if (offset < ends.Start || offset >= ends.Committed) continue;
+            ErrorCode error = Fetch(offset, long.MaxValue, maxBytes: 1, scratch, aborted: null, copies: false);
+            if (error != ErrorCode.None) return error;
+        }
+
+        return ErrorCode.None;
+    }
+
+    private ErrorCode Fetch(long offset, long upper, int maxBytes, BoundedBuffer into, List<AbortedTxn>? aborted, bool copies)
     {
         ColdBytes? loaded = null;
         try
@@ -157,7 +195,7 @@ internal sealed class ScheduleLog(Partition partition, PartitionLeader leadershi
                 if (read.Region is { } region)
                 {
                     using IFileLease file = region.File;
-                    return error == ErrorCode.None ? Copy(region, into) : error;
+                    return error == ErrorCode.None && copies ? Copy(region, into) : error;
                 }
 
                 if (error != ErrorCode.None || read.Cold is not { } cold) return error;

@@ -61,6 +61,47 @@ public sealed class ScheduleMishapTests
         Assert.Equal((ErrorCode.CoordinatorLoadInProgress, true), ((ErrorCode)List().ErrorCode, List().Scheduled.IsIncluded));
     }
 
+    /// <summary>No checksum covers the offset of a batch, and the log doesn't check what this process has just written.</summary>
+    [Theory]
+    [InlineData(3)] // 1 becomes very large
+    [InlineData(7)] // 1 becomes 0
+    public void A_batch_whose_offset_has_changed_does_not_hide_a_cancellation(int position)
+    {
+        Produce("cancelled", In(20_000, "a"));
+        long secondBatch = _node.Disk.Find(Segment)!.Value.Length;
+        Produce("", "sluice-schedule-cancel=a");
+        Produce("other", In(20_000));
+        Produce("", "sluice-schedule-cancel-offset=2");
+        SetTarget(null);
+        Corrupt(secondBatch + position, isCold: false);
+
+        SetTarget("due");
+        _node.RunFor(40_000);
+
+        Assert.Empty(Delivered());
+        Assert.Equal(4, Log.LogEndOffset);
+        AssertUnreadable();
+    }
+
+    [Theory]
+    [InlineData(0)] // 1 becomes 0
+    [InlineData(1)] // 1 becomes 3
+    public void A_batch_whose_offset_changes_while_it_waits_delivers_no_record_in_place_of_another(int bit)
+    {
+        Produce("first", In(60_000));
+        long secondBatch = _node.Disk.Find(Segment)!.Value.Length;
+        int[] delaysMs = [60_000, 60_000, 20_000, 60_000, 60_000];
+        var batch = ScheduleRecords.Batch(delaysMs.Select(ms => ((string?)"k", $"{ms}", In(ms))), new());
+        Assert.Equal(0, _client.Produce("later", 0, batch).ErrorCode);
+        _node.RunFor(100);
+        _node.Disk.FlipBit(Segment, secondBatch + 7, bit);
+
+        _node.RunFor(40_000);
+
+        Assert.Empty(Delivered());
+        AssertUnreadable();
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
