@@ -77,8 +77,11 @@ internal struct FetchPartition
     /// <summary>The end of the records that the client's log and this one have in common. The epoch is −1 if they don't diverge.</summary>
     public EpochEnd Diverging;
 
-    /// <summary>For a follower: the offset below which the log lacks tombstones or markers, or 0 if the follower is past it.</summary>
+    /// <summary>For a replica: the offset below which the log lacks tombstones or markers, or 0 if the replica is past it.</summary>
     public long RemovedEnd;
+
+    /// <summary>For a repair below <see cref="RemovedEnd"/>: how often the log has lost tombstones or markers. Otherwise 0.</summary>
+    public int RemovalCount;
 
     /// <summary>For a follower that is behind: how old the records are. Otherwise null.</summary>
     public RecordAge[]? Ages;
@@ -171,7 +174,7 @@ internal struct FetchPartition
     {
         ReleaseRecords();
         Error = error;
-        RemovedEnd = 0;
+        (RemovedEnd, RemovalCount) = (0, 0);
         Ages = null;
         HighWatermark = LastStableOffset = LogStartOffset = -1;
     }
@@ -193,7 +196,7 @@ internal struct FetchPartition
         Error = ErrorCode.None;
         HighWatermark = LastStableOffset = LogStartOffset = -1;
         Diverging = new EpochEnd(-1, -1);
-        RemovedEnd = 0;
+        (RemovedEnd, RemovalCount) = (0, 0);
         Ages = null;
         NearerReplica = -1;
         LeaderInstead = null;

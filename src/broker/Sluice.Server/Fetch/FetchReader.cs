@@ -245,11 +245,18 @@ internal static class FetchReader
             Target.Cold = read.Cold;
             Target.RemoteOffset = read.RemoteOffset;
             if (read.RemoteOffset is not null) Target.Obstacle = ReadObstacle.Store;
+            if (_parameters.IsRepair && read.Region is not null) TellRemovals(log);
             HasMoreSegments = _parameters.MinBytes > 1 && read.Region is not null && log.FindSegmentEnd(Target.FetchOffset) < upper;
             if (!_parameters.ReadCommitted) return;
             Target.Aborted = [];
             if (read.Region is not null && !log.TryCollectAborted(Target.FetchOffset, read, Target.Aborted))
                 Target.Fail(ErrorCode.KafkaStorageError);
+        }
+
+        private void TellRemovals(PartitionLog log)
+        {
+            (Target.RemovedEnd, Target.RemovalCount) = (log.FindRemovedEnd(Target.FetchOffset), log.CountRemovals());
+            Target.Partition!.OnReadForRepair(Target.FetchOffset, Fetch.Context.Loop.Lane.Now);
         }
 
         /// <summary>A repair learns where it may try again.</summary>

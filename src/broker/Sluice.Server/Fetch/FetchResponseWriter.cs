@@ -2,6 +2,7 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas.Followers;
+using Sluice.Server.Replicas.Repair;
 using Sluice.Server.Replicas.StoreReplication;
 using Sluice.Server.Requests;
 using Sluice.Storage.Indexes;
@@ -153,9 +154,10 @@ internal static class FetchResponseWriter
             && target.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch;
         PartitionImage? leader = namesLeader ? hints.Find(target.Topic, target.Index) : null;
         bool hasRemovals = target.RemovedEnd > 0 && version >= FetchedPartitions.LowestVersion;
+        bool hasRemovalCount = hasRemovals && target.RemovalCount != 0;
         bool hasAges = target.Ages is not null && version >= FetchedPartitions.LowestVersion;
         writer.WriteUnsignedVarint((diverging ? 1u : 0) + (leader is null ? 0 : 1u) + (target.Stored is null ? 0 : 1u)
-            + (hasRemovals ? 1u : 0) + (hasAges ? 1u : 0));
+            + (hasRemovals ? 1u : 0) + (hasAges ? 1u : 0) + (hasRemovalCount ? 1u : 0));
         if (diverging)
         {
             int tag = writer.BeginTag(0);
@@ -173,5 +175,11 @@ internal static class FetchResponseWriter
             writer.EndTag(tag);
         }
         if (hasAges) RecordAges.Write(writer, target.Ages!);
+        if (hasRemovalCount)
+        {
+            int tag = writer.BeginTag(RepairFetch.RemovalCountTag);
+            writer.WriteInt32(target.RemovalCount);
+            writer.EndTag(tag);
+        }
     }
 }

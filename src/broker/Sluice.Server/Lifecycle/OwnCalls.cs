@@ -104,7 +104,7 @@ internal static class OwnCalls
         // These only add to what the API does, so its handler serves them and asks for the permissions.
         new("stay with the leader", ApiKey.Fetch, "RefusesRedirect", [Each(Read, Topic)]),
         new("replicate through the store", ApiKey.Fetch, "ReadsStore StoredRanges", [Each(ClusterAction, Cluster)]),
-        new("tell a follower what compaction has removed", ApiKey.Fetch, "RemovedEndOffset", [Each(ClusterAction, Cluster)]),
+        new("tell a replica what compaction has removed", ApiKey.Fetch, "RemovedEndOffset RemovalCount", [Each(ClusterAction, Cluster)]),
         new("tell a follower how old records are", ApiKey.Fetch, "RecordAges", [Each(ClusterAction, Cluster)]),
         new("tell a leader that a follower's disk is full", ApiKey.Fetch, "UsesReserve", [Each(ClusterAction, Cluster)]),
         new("tell a share group of deleted jobs", ApiKey.ShareFetch, "MissedOffsets LogStartOffset",

@@ -64,6 +64,12 @@ internal sealed class SegmentRebuild : IDisposable
     /// <inheritdoc cref="LostMarkers.Unknown"/>
     public IReadOnlyCollection<long> UnknownTransactions => _lostMarkers.Unknown;
 
+    /// <summary>False if the segment's offsets are only in doubt.</summary>
+    public bool WasDamaged => _faults.Length > 0 || Array.Exists(_ranges, static range => range.IsCertain);
+
+    /// <summary>True if fetched records and the rest of the log were compacted differently, so that the rest must be fetched too.</summary>
+    public bool IsMixed { get; set; }
+
     /// <summary>Why it was abandoned, if an operator has to do something about that.</summary>
     public string? Problem { get; private set; }
 
@@ -147,8 +153,8 @@ internal sealed class SegmentRebuild : IDisposable
             using CleanedSegment files = rebuilt.Files;
             _new = null;
             foreach (var (entry, endOffset) in _otherEpochs) EpochReplay.Correct(state, entry, endOffset);
-            bool isMixed = IsCompactedDifferently(files.Segment);
-            DoubtWhatChanges(isMixed);
+            IsMixed = _isCompacted && Lost.Count == 0 && (IsMixed || IsCompactedDifferently(files.Segment));
+            DoubtWhatChanges();
             if (!ProducerSnapshots.IsValid(state, _doneTo))
             {
                 ProducerSnapshots.Write(state, _doneTo, _producers);
@@ -160,7 +166,7 @@ internal sealed class SegmentRebuild : IDisposable
             return SegmentSwap.TryReplace(state, [_old.Segment], files, () =>
             {
                 using var held = state.Lock.EnterScope();
-                state.Damage.OnRebuilt(_old.BaseOffset, _doneTo, keepsDoubts: isMixed);
+                state.Damage.OnRebuilt(_old.BaseOffset, _doneTo, keepsDoubts: IsMixed);
                 if (rebuilt.HasOverlap) state.Damage.Suspect(files.Segment);
             });
         }
@@ -193,14 +199,13 @@ internal sealed class SegmentRebuild : IDisposable
     /// </summary>
     private bool IsCompactedDifferently(LogSegment rebuilt)
     {
-        bool wasDamaged = _faults.Length > 0 || Array.Exists(_ranges, static range => range.IsCertain);
-        if (!_isCompacted || Lost.Count > 0 || !wasDamaged) return false;
+        if (!WasDamaged) return false;
         if (rebuilt.SizeBytes != (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes)) return true;
         return (_old.Segment.Listed?.OffsetSum ?? _old.Segment.OffsetSum) is { } sum && sum != rebuilt.OffsetSum;
     }
 
     /// <summary>Durable before the new files are, because nothing else would remember it after a crash.</summary>
-    private void DoubtWhatChanges(bool isMixed)
+    private void DoubtWhatChanges()
     {
         LogState state = _old.State;
         bool mayMissMarker = HasDeletedFault && !TryKeepReplaysFromDeleted();
@@ -208,7 +213,7 @@ internal sealed class SegmentRebuild : IDisposable
         {
             // A producer repeats a batch that was never committed. If that was given up, it must not count as a duplicate.
             if (mayMissMarker || Lost.Exists(lost => lost.EndOffset > state.HighWatermark)) state.Damage.DoubtProducers(_old.BaseOffset);
-            if (isMixed) state.Damage.OnCompactionsMixed(_doneTo);
+            if (IsMixed) state.Damage.OnCompactionsMixed(_doneTo);
         }
 
         state.Inventory.Save();

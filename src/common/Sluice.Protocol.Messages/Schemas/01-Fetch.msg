@@ -66,10 +66,11 @@ response Fetch key 1 v4-18 flexible v12+
         Position   int32
         Length     int32
         Checksum   int32
-      RemovedEndOffset      int64         v13+ tag10380  # only Sluice, for followers: tombstones and markers are missing below it
+      RemovedEndOffset      int64         v13+ tag10380  # only Sluice, for replicas: tombstones and markers are missing below it
       RecordAges            []RecordAge?  v13+ tag10381 =null  # only Sluice, for followers: how long the cluster has had the records
         EndOffset  int64
         AgeMs      int64
+      RemovalCount          int32         v13+ tag10382  # only Sluice, for repairs: changes whenever tombstones or markers are removed
   NodeEndpoints   []NodeEndpoint  v16+ tag0
     NodeId  int32
     Host    string

@@ -1,6 +1,7 @@
 using System.Text;
 using Sluice.Protocol.Records;
 using Sluice.Stepped;
+using Sluice.Storage.Corruption;
 using Sluice.Storage.Logs;
 using Xunit;
 using static Sluice.Tests.Server.Cluster.DamagedCluster;
@@ -40,6 +41,36 @@ public sealed class ReturningReplicaTests
         cluster.WaitFor(() => cluster.State().Isr.Contains(away.Id));
 
         Assert.Equal("b c", Keys(away));
+    }
+
+    [Fact]
+    public void A_repair_that_gets_a_segment_without_its_tombstone_drops_the_deleted_value_too()
+    {
+        const string Lag = "min.compaction.lag.ms";
+        var cluster = new DamagedCluster(replicas: 3, [.. Settings(retentionMs: 0), (Lag, "1000000000000")]);
+        foreach ((string key, bool isTombstone, bool rolls) in
+            ((string, bool, bool)[])[("a", false, false), ("b", false, true), ("a", true, false), ("c", false, true)])
+        {
+            Write(cluster, key, isTombstone);
+            if (rolls) cluster.Roll();
+        }
+        cluster.WaitUntilSound();
+        (SteppedMember source, SteppedMember harmed) = (cluster.Replicas[0], cluster.Replicas[2]);
+        cluster.Nodes.Scheduler.Held = static lane => lane.Contains("repair", StringComparison.Ordinal);
+        LogState state = Replica(harmed).Log!.State;
+        using (state.Lock.EnterScope())
+        {
+            state.Damage.Add(new DamagedRange(2, 4, IsCertain: false));
+            state.Damage.Suspect(state.Segments[1]);
+        }
+        source.Connect().AlterTopic(Topic, (Lag, "0"));
+        cluster.WaitFor(() => Keys(source) == "b c");
+
+        cluster.Nodes.Scheduler.Held = null;
+        cluster.WaitUntilSound();
+
+        Assert.Equal("b c", Keys(harmed));
+        Assert.True(Replica(source).PostponesRemovals(cluster.Nodes.Scheduler.Now));
     }
 
     [Fact]

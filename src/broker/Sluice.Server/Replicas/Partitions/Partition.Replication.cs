@@ -15,6 +15,7 @@ internal sealed partial class Partition
     private int _followedEpoch = NotFollowing;
     private long _leaderHighWatermark;
     private volatile bool _isLossHandled;
+    private (long Offset, Instant At)? _repairRead;
 
     /// <summary>How many committed records this follower does not have yet; 0 for a leader.</summary>
     public long Lag => _leader is null && _log is not null ? Math.Max(0, Volatile.Read(ref _leaderHighWatermark) - _log.LogEndOffset) : 0;
@@ -104,11 +105,18 @@ internal sealed partial class Partition
         if (_leader is { } leader && _log is { } log && leader.OnFollowerIneligible(replicaId, now)) OnLogChanged(log, leader, now, wake);
     }
 
-    /// <summary>Returns true if compaction should remove no tombstone or marker now, because a follower is copying the log.</summary>
+    /// <summary>Returns true if compaction should remove no tombstone or marker now, because a replica is copying the log.</summary>
     public bool PostponesRemovals(Instant now)
     {
         using var held = _lock.EnterScope();
-        return _leader?.PostponesRemovals(now) == true;
+        bool servesRepair = _repairRead is { } read && now.MsSince(read.At) < PartitionLeader.CopyTimeoutMs;
+        return servesRepair || _leader?.PostponesRemovals(now) == true;
+    }
+
+    /// <summary>Under the lock. A repair that only repeats its last read makes no progress, and postpones no removals.</summary>
+    public void OnReadForRepair(long offset, Instant now)
+    {
+        if (offset != _repairRead?.Offset) _repairRead = (offset, now);
     }
 
     /// <inheritdoc cref="LogRemovals.Covers"/>

@@ -132,7 +132,14 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         if (answer is not { ErrorCode: 0, Records: { } records }) return false;
         context.FetchedBytes += records.Length;
         context.Counters.FetchedBytes += records.Length;
-        return rebuild.Offer(records, believesGaps: false, committedEnd: State?.Isr.Contains(source) == true ? answer.HighWatermark : 0);
+        long committedEnd = State?.Isr.Contains(source) == true ? answer.HighWatermark : 0;
+        if (!rebuild.Offer(records, believesGaps: false, committedEnd)) return false;
+
+        // The repair of a single corrupt segment needs no more if the segment turns out to be what it was.
+        bool isFirst = rebuild.Wanted.FirstOffset <= context.Log.LogStartOffset;
+        bool isWhole = context.Copy.TryContinue(isFirst, source, answer.RemovedEndOffset, answer.RemovalCount);
+        if (!isWhole && (context.Copy.HasBegun || !rebuild.WasDamaged)) rebuild.IsMixed = true;
+        return true;
     }
 
     private void OnNotSupplied(SegmentRebuild rebuild, Answers answers)
@@ -184,6 +191,7 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         }, isReplaced =>
         {
             HasProgressed |= isReplaced;
+            if (isReplaced && rebuild.IsMixed) context.Copy.BeginAgain();
             if (isReplaced && rebuild.Lost.Count > 0)
             {
                 context.HasLost = true;

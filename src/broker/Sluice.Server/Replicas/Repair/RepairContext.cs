@@ -21,4 +21,6 @@ internal sealed record RepairContext(
 
     /// <summary>The broker that has helped last. It is asked first, so that a compacted log is repaired from one source.</summary>
     public int LastSource { get; set; } = -1;
+
+    public CompactedCopy Copy { get; } = new();
 }

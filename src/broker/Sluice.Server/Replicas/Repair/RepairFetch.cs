@@ -15,6 +15,8 @@ internal static class RepairFetch
 {
     public const int ReplicaId = -2;
 
+    public const uint RemovalCountTag = 10382;
+
     private const int MaxBytes = 1 << 20;
 
     /// <summary><paramref name="onDone"/> runs on the lane of the connection, and gets null if there is no response.</summary>
