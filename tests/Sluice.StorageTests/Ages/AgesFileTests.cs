@@ -146,6 +146,18 @@ public sealed class AgesFileTests : IDisposable
     }
 
     [Fact]
+    public void Remote_records_of_a_log_that_is_restored_before_the_first_restart_have_no_unknown_age()
+    {
+        Restart(beforeOpening: () =>
+        {
+            File.Write([]);
+            new LocalStartFile(0, 1, []).Write(_fixture.Disk, _fixture.Path);
+        });
+
+        Assert.Equal((true, 0), (Log.BeginsRemotely, Arrivals.AgeMs(1)));
+    }
+
+    [Fact]
     public void A_log_of_one_record_keeps_its_age()
     {
         Log.TruncateTo(1, NowMs);

@@ -27,7 +27,7 @@ internal sealed class AgesFile(LogDirectory directory, AgeClock clock)
 
     private readonly ConcurrentDictionary<string, string> _unopened = new(StringComparer.Ordinal); // the numbers of each key
     private long? _fileLeadMs; // how far the times of files were ahead of the running time when the last process ended
-    private bool _wasFound;
+    private volatile bool _exists; // until then, a log comes from a program that has kept no ages
     private volatile bool _wasRead;
 
     public AgeClock Clock => clock;
@@ -46,11 +46,11 @@ internal sealed class AgesFile(LogDirectory directory, AgeClock clock)
         }
 
         // Programs that don't keep this file write their high watermarks until they end.
-        _wasFound = _unopened.ContainsKey(ClockKey);
-        if (directory.Disk.Find(_wasFound ? Path : directory.HighWatermarks.Path) is { } lastWritten)
+        _exists = _unopened.ContainsKey(ClockKey);
+        if (directory.Disk.Find(_exists ? Path : directory.HighWatermarks.Path) is { } lastWritten)
         {
             _fileLeadMs = lastWritten.ModifiedMs - clock.NowMs;
-            clock.Restore(_wasFound ? Take(ClockKey) : [(lastWritten.ModifiedMs, 0L)]);
+            clock.Restore(_exists ? Take(ClockKey) : [(lastWritten.ModifiedMs, 0L)]);
         }
 
         _wasRead = true;
@@ -61,7 +61,7 @@ internal sealed class AgesFile(LogDirectory directory, AgeClock clock)
     {
         if (state.LogEndOffset == 0) return;
         RecordAge[] ages = [.. Take(KeyOf(state)).Select(static pair => new RecordAge(pair.Item1, pair.Item2))];
-        if (ages.Length == 0 && !_wasFound && state.BeginsRemotely) ages = [new(state.LocalStartOffset, RecordAge.UnknownMs)];
+        if (ages.Length == 0 && !_exists && state.BeginsRemotely) ages = [new(state.LocalStartOffset, RecordAge.UnknownMs)];
         state.Arrivals.Restore(ages, state.LogEndOffset);
         if (state.Arrivals.EndOffset == state.LogEndOffset) return;
 
@@ -95,6 +95,7 @@ internal sealed class AgesFile(LogDirectory directory, AgeClock clock)
         }
 
         _unopened.Clear(); // those replicas are gone, and may come back with other records
+        _exists = true;
         NumberLine.WriteFile(directory.Disk, Path, text.ToString());
     }
 
