@@ -89,7 +89,9 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
     {
         string name = partition.Model.Name;
         if (!_expiries.TryGetValue(name, out ExpiryChecker? checker)) _expiries[name] = checker = new ExpiryChecker(partition.Model);
-        checker.Check([.. world.Cluster.Members.Select(one => Find(one, partition)?.Log).OfType<PartitionLog>()], world.Cluster.NowMs);
+        IEnumerable<(int, PartitionLog)> replicas =
+            from member in world.Cluster.Members let log = Find(member, partition)?.Log where log is not null select (member.Id, log);
+        checker.Check([.. replicas], world.Cluster.NowMs);
     }
 
     private bool IsInSync(ClusterPartition partition)
