@@ -382,6 +382,18 @@ public sealed class PartitionLogTests
     }
 
     [Fact]
+    public void A_log_whose_closing_fails_keeps_no_file_open()
+    {
+        using var fixture = new LogFixture();
+        fixture.AppendOk(new Batch());
+        fixture.Memory.Faults = new NthOperationFault(DiskOperationKind.Write, 1, new DiskFault(DiskFailure.Io));
+
+        Assert.Throws<DiskException>(() => fixture.Log.Close(clean: true));
+
+        Assert.Equal(0, fixture.Directory.Files.OpenCount);
+    }
+
+    [Fact]
     public void Reserved_disk_space_is_freed_when_the_log_is_closed()
     {
         using var fixture = new LogFixture();

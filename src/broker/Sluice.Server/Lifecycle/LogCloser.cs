@@ -78,6 +78,7 @@ internal sealed class LogCloser(
         {
             // A directory with a log that is not closed must not get the marker of a clean stop.
             log.Directory.TakeOffline($"closing {log.Partition} failed: {failure.Message}", failure);
+            Abandon(index);
         }
     }
 

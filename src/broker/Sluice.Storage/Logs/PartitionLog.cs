@@ -462,9 +462,15 @@ internal sealed partial class PartitionLog : IDisposable
     {
         if (_state.IsClosed) return null;
         using (_state.Lock.EnterScope()) _state.IsClosed = true;
-        LogClosing? closing = clean && !_state.Directory.IsOffline ? LogClosing.Begin(_state) : null;
-        if (closing is null) _state.Release();
-        return closing;
+        LogClosing? closing = null;
+        try
+        {
+            return closing = clean && !_state.Directory.IsOffline ? LogClosing.Begin(_state) : null;
+        }
+        finally
+        {
+            if (closing is null) _state.Release();
+        }
     }
 
     /// <summary>
