@@ -15,7 +15,8 @@ internal sealed partial class Partition
     private int _followedEpoch = NotFollowing;
     private long _leaderHighWatermark;
     private volatile bool _isLossHandled;
-    private (long Offset, Instant At)? _repairRead;
+    private long _repairOffset = -1; // where the repair of another replica has last read
+    private Instant _repairReadAt;
 
     /// <summary>How many committed records this follower does not have yet; 0 for a leader.</summary>
     public long Lag => _leader is null && _log is not null ? Math.Max(0, Volatile.Read(ref _leaderHighWatermark) - _log.LogEndOffset) : 0;
@@ -109,14 +110,15 @@ internal sealed partial class Partition
     public bool PostponesRemovals(Instant now)
     {
         using var held = _lock.EnterScope();
-        bool servesRepair = _repairRead is { } read && now.MsSince(read.At) < PartitionLeader.CopyTimeoutMs;
+        bool servesRepair = _repairOffset >= 0 && now.MsSince(_repairReadAt) < PartitionLeader.CopyTimeoutMs;
         return servesRepair || _leader?.PostponesRemovals(now) == true;
     }
 
     /// <summary>Under the lock. A repair that only repeats its last read makes no progress, and postpones no removals.</summary>
     public void OnReadForRepair(long offset, Instant now)
     {
-        if (offset != _repairRead?.Offset) _repairRead = (offset, now);
+        if (offset != _repairOffset) _repairReadAt = now;
+        _repairOffset = offset;
     }
 
     /// <inheritdoc cref="LogRemovals.Covers"/>
