@@ -381,12 +381,15 @@ public sealed class PartitionLogTests
         Assert.Equal(0, fixture.Log.RecoveryPoint);
     }
 
-    [Fact]
-    public void A_log_whose_closing_fails_keeps_no_file_open()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_log_whose_closing_fails_keeps_no_file_open(bool failsAtFirstStep)
     {
         using var fixture = new LogFixture();
         fixture.AppendOk(new Batch());
-        fixture.Memory.Faults = new NthOperationFault(DiskOperationKind.Write, 1, new DiskFault(DiskFailure.Io));
+        DiskOperationKind failing = failsAtFirstStep ? DiskOperationKind.Write : DiskOperationKind.Flush;
+        fixture.Memory.Faults = new NthOperationFault(failing, 1, new DiskFault(DiskFailure.Io));
 
         Assert.Throws<DiskException>(() => fixture.Log.Close(clean: true));
 

@@ -256,7 +256,7 @@ internal static class FetchReader
         private void TellRemovals(PartitionLog log)
         {
             (Target.RemovedEnd, Target.RemovalCount) = (log.FindRemovedEnd(Target.FetchOffset), log.CountRemovals());
-            Target.Partition!.OnReadForRepair(Target.FetchOffset, Fetch.Context.Loop.Lane.Now);
+            Target.Partition!.OnReadForRepair(Target.FetchOffset, Target.RemovalCount, Fetch.Context.Loop.Lane.Now);
         }
 
         /// <summary>A repair learns where it may try again.</summary>

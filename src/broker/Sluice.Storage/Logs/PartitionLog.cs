@@ -453,8 +453,16 @@ internal sealed partial class PartitionLog : IDisposable
     public void Close(bool clean)
     {
         if (BeginClose(clean) is not { } closing) return;
-        closing.Rename(isAllFlushed: false);
-        closing.End(isAllFlushed: false);
+        try
+        {
+            closing.Rename(isAllFlushed: false);
+            closing.End(isAllFlushed: false);
+        }
+        catch (DiskException)
+        {
+            closing.Abandon();
+            throw;
+        }
     }
 
     /// <summary>Writer: begins to <see cref="Close"/> the log. Returns the remaining steps, or null if there are none.</summary>

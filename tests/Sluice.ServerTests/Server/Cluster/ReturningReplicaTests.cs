@@ -1,5 +1,8 @@
 using System.Text;
+using Sluice.Base;
 using Sluice.Protocol.Records;
+using Sluice.Replication.Isr;
+using Sluice.Server.Replicas.Partitions;
 using Sluice.Stepped;
 using Sluice.Storage.Corruption;
 using Sluice.Storage.Logs;
@@ -71,6 +74,22 @@ public sealed class ReturningReplicaTests
 
         Assert.Equal("b c", Keys(harmed));
         Assert.True(Replica(source).PostponesRemovals(cluster.Nodes.Scheduler.Now));
+    }
+
+    [Theory]
+    [InlineData(10, 3, false)]
+    [InlineData(9, 3, false)]
+    [InlineData(11, 3, true)]
+    [InlineData(0, 4, true)]
+    public void A_repair_postpones_removals_only_while_it_gets_further_or_begins_again(long offset, int removalCount, bool postpones)
+    {
+        Partition source = Replica(new DamagedCluster().Replicas[1]);
+        Instant first = default, later = first.PlusMs(PartitionLeader.CopyTimeoutMs);
+        source.OnReadForRepair(10, removalCount: 3, first);
+
+        source.OnReadForRepair(offset, removalCount, later);
+
+        Assert.Equal(postpones, source.PostponesRemovals(later));
     }
 
     [Fact]

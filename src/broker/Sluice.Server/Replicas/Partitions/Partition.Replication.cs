@@ -15,7 +15,8 @@ internal sealed partial class Partition
     private int _followedEpoch = NotFollowing;
     private long _leaderHighWatermark;
     private volatile bool _isLossHandled;
-    private long _repairOffset = -1; // where the repair of another replica has last read
+    private long _repairOffset = -1; // the highest that a repair of another replica has read since the last removal
+    private int _repairRemovalCount;
     private Instant _repairReadAt;
 
     /// <summary>How many committed records this follower does not have yet; 0 for a leader.</summary>
@@ -114,11 +115,13 @@ internal sealed partial class Partition
         return servesRepair || _leader?.PostponesRemovals(now) == true;
     }
 
-    /// <summary>Under the lock. A repair that only repeats its last read makes no progress, and postpones no removals.</summary>
-    public void OnReadForRepair(long offset, Instant now)
+    /// <summary>Under the lock. A repair that only repeats its reads makes no progress, and must not postpone removals for ever.</summary>
+    public void OnReadForRepair(long offset, int removalCount, Instant now)
     {
-        if (offset != _repairOffset) _repairReadAt = now;
+        if (offset <= _repairOffset && removalCount == _repairRemovalCount) return;
         _repairOffset = offset;
+        _repairRemovalCount = removalCount;
+        _repairReadAt = now;
     }
 
     /// <inheritdoc cref="LogRemovals.Covers"/>

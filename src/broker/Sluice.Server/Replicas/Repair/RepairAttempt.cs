@@ -191,7 +191,8 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         }, isReplaced =>
         {
             HasProgressed |= isReplaced;
-            if (isReplaced && rebuild.IsMixed) context.Copy.BeginAgain();
+            bool mustCopyAll = isReplaced && rebuild.IsMixed;
+            if (mustCopyAll) context.Copy.BeginAgain();
             if (isReplaced && rebuild.Lost.Count > 0)
             {
                 context.HasLost = true;
@@ -200,7 +201,8 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
                     context.Services.Log.ResultsLost(string.Join(", ", rebuild.UnknownTransactions), context.Partition.Name);
             }
 
-            if (!_isCancelled) RebuildFrom(rebuild.EndOffset);
+            // The copy begins at the start of the log, so it is left to the next attempt.
+            if (!_isCancelled) RebuildFrom(mustCopyAll ? long.MaxValue : rebuild.EndOffset);
         }, isSlow: true);
     }
 
