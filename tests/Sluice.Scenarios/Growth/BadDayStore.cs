@@ -40,7 +40,7 @@ internal sealed class BadDayStore : IDisposable
     /// <summary>The first run is killed when only its manifest is missing. The second meets a store that throttles for a while.</summary>
     public void CreateAfterKill()
     {
-        Kill(Creation, static line => line.EndsWith(".backup", StringComparison.Ordinal));
+        Kill(Creation, static line => line.Split('?')[0].EndsWith(".backup", StringComparison.Ordinal));
         DateTimeOffset? first = null;
         _proxy.Choose = line => DateTimeOffset.UtcNow - (first ??= DateTimeOffset.UtcNow) < Throttling
             ? StoreFault.SlowDown
