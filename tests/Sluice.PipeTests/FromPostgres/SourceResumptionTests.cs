@@ -164,6 +164,7 @@ public sealed class SourceResumptionTests
     {
         await using SourceRig rig = await SourceRig.StartAsync();
         await using RunningPipe pipe = rig.Start();
+        await pipe.SaysAsync("Following the changes"); // A copy that is resumed would also read the second row.
         await rig.ExecuteAsync("INSERT INTO orders VALUES (1)");
         await pipe.SaysAsync("Moved 1 record. The slot holds");
 
@@ -177,7 +178,7 @@ public sealed class SourceResumptionTests
         await pipe.SaysAsync("running again");
         await pipe.UntilAsync(async () => (await rig.ReadAsync()).Length >= 2);
         await pipe.StopAsync();
-        Assert.Equal([1, 2], (await rig.ReadAsync()).Select(static record => record[8] - '0'));
+        Assert.Equal(["c {\"id\":1}", "c {\"id\":2}"], (await rig.ReadAsync()).Select(static record => record[..10]));
     }
 
     [Fact]
