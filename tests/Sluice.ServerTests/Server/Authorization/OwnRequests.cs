@@ -30,7 +30,7 @@ internal static class OwnRequests
         "start or cancel a scrub" => new AlterReplicaLogDirsRequest { Repair = new() { Action = (sbyte)RepairAction.CancelScrub } },
         "give up dead letters" => new DeleteShareGroupOffsetsRequest { GroupId = "g", GiveUp = new() { Topic = "t" } },
         "stay with the leader" => new FetchRequest { RefusesRedirect = true, Topics = [new() { TopicId = topic, Partitions = [new()] }] },
-        "replicate through the store" or "tell a follower what compaction has removed" or "tell a follower how old records are" =>
+        "replicate through the store" or "tell a replica what compaction has removed" or "tell a follower how old records are" =>
             new FetchRequest { ReplicaId = 2, ReadsStore = true, Topics = [new() { TopicId = topic, Partitions = [new()] }] },
         "tell a leader that a follower's disk is full" =>
             new FetchRequest { ReplicaId = 2, Topics = [new() { TopicId = topic, Partitions = [new() { UsesReserve = true }] }] },
