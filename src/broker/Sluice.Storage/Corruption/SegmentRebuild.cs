@@ -153,7 +153,9 @@ internal sealed class SegmentRebuild : IDisposable
             using CleanedSegment files = rebuilt.Files;
             _new = null;
             foreach (var (entry, endOffset) in _otherEpochs) EpochReplay.Correct(state, entry, endOffset);
-            IsMixed = _isCompacted && Lost.Count == 0 && (IsMixed || IsCompactedDifferently(files.Segment));
+            bool canBeMixed = _isCompacted && Lost.Count == 0;
+            bool differsFromSource = IsMixed || IsCompactedDifferently(files.Segment);
+            IsMixed = canBeMixed && differsFromSource;
             DoubtWhatChanges();
             if (!ProducerSnapshots.IsValid(state, _doneTo))
             {
