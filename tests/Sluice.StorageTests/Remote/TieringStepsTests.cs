@@ -149,6 +149,31 @@ public sealed class TieringStepsTests : IDisposable
         Assert.Equal("0-2", Stored);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_batch_whose_leader_epoch_has_changed_on_the_disk_is_not_uploaded(int offset)
+    {
+        TieredLog log = Replica("112|");
+        ChangeEpoch(log, offset);
+
+        Assert.Contains($"offset {offset}", Assert.Throws<IOException>(() => log.Lead(2)).Message, StringComparison.Ordinal);
+        Assert.Equal("", Stored);
+    }
+
+    [Fact]
+    public void Damage_among_the_records_that_the_store_already_has_does_not_hold_up_the_rest_of_the_segment()
+    {
+        Replica("11|").Lead(1);
+        TieredLog log = Replica("1122|");
+        ChangeEpoch(log, offset: 1);
+
+        log.Lead(2);
+
+        Assert.Equal("0-2 2-4", Stored);
+    }
+
     [Fact]
     public void The_gap_of_a_lost_file_is_not_uploaded()
     {
@@ -496,6 +521,14 @@ public sealed class TieringStepsTests : IDisposable
         RemoteLogAuxState.Build(follower.Log.Remote!, leader.Log.LogStartOffset, leader.Log.LocalStartOffset, copied)
             .Apply(TieredLog.NowMs);
         return follower;
+    }
+
+    private static void ChangeEpoch(TieredLog log, long offset)
+    {
+        const int SecondLowestByteOfEpoch = 14;
+        FileRegion batch = log.Read(offset);
+        batch.File.Dispose();
+        log.Disk.FlipBit(SegmentFiles.Path(log.Log.Path, 0, SegmentFiles.Log), batch.Position + SecondLowestByteOfEpoch, 2);
     }
 
     private TieredLog Replica(string epochs)

@@ -17,6 +17,7 @@ internal sealed class SegmentUpload
     private readonly RemoteLog _log;
     private readonly LogState _state;
     private readonly LogSegment _segment;
+    private readonly SegmentView _view;
     private readonly Lineage _lineage;
     private readonly List<AbortedTxn> _aborted = [];
     private readonly long _version;
@@ -26,7 +27,8 @@ internal sealed class SegmentUpload
     private SegmentUpload(RemoteLog log, long from, long end)
     {
         (_log, _state, _from, _end) = (log, log.State, from, end);
-        _segment = _state.Segments[_state.Segments.FloorIndex(from)];
+        _view = new SegmentView(_state, _state.Segments.FloorIndex(from), logEnd: null);
+        _segment = _view.Segment;
         _lineage = Lineage.Of(_state);
         _version = _state.Version;
         SegmentBytes = from == end ? 0 : _segment.SizeBytes;
@@ -136,25 +138,17 @@ internal sealed class SegmentUpload
         };
     }
 
-    /// <summary>Divides the batches into chunks. Damage before the first offset to copy does not matter.</summary>
+    /// <summary>Divides the batches into chunks.</summary>
     private ChunkEntry[] Scan(FileLease file)
     {
         List<ChunkEntry> chunks = [];
-        bool isDamaged = false;
-        using var batches = new SegmentBatches(file, _segment.BaseOffset, 0, SegmentBytes, checkSums: true)
-        {
-            OnDamage = () => isDamaged = true,
-        };
+        using var batches = new SoundBatches(file, _view, position: 0, _view.BaseOffset);
         var chunk = new ChunkEntry(_from, 0, 0, -1, 0);
-        while (batches.MoveNext())
+        while (_from < _end && batches.MoveNext() && !HasMetDamage(batches))
         {
             BatchEntry batch = batches.Current;
-            bool isFirst = chunk.Bytes == 0;
-            if (isFirst && batch.BaseOffset <= _from) isDamaged = false;
-            if (isFirst && batch.LastOffset < _from && batch.BaseOffset >= _segment.BaseOffset) continue;
-            isDamaged |= batch.BaseOffset < (isFirst ? _segment.BaseOffset : chunk.EndOffset) || batch.LastOffset >= _end;
-            if (isDamaged) break;
-            if (!isFirst && batch.Size > ChunkEntry.TargetBytes - chunk.Bytes)
+            if (batch.LastOffset < _from) continue;
+            if (chunk.Bytes > 0 && batch.Size > ChunkEntry.TargetBytes - chunk.Bytes)
             {
                 chunks.Add(chunk);
                 chunk = new ChunkEntry(chunk.EndOffset, chunk.Position + chunk.Bytes, 0, -1, 0);
@@ -165,6 +159,7 @@ internal sealed class SegmentUpload
                 Crc32C.Append(chunk.Checksum, batches.Bytes));
         }
 
+        bool isDamaged = HasMetDamage(batches);
         bool isPending;
         using (_state.Lock.EnterScope())
         {
@@ -181,4 +176,7 @@ internal sealed class SegmentUpload
 
         return chunk.Bytes == 0 ? [] : [.. chunks, chunk];
     }
+
+    /// <summary>Damage before the first offset to copy does not matter.</summary>
+    private bool HasMetDamage(SoundBatches batches) => batches.Faults is [.., var last] && last.EndOffset > _from;
 }
