@@ -37,8 +37,12 @@ internal sealed class TopicSurvey(MirrorContext context)
         await settings.RunAsync(Present.Where(static topic => !topic.IsDescribed), changes: false);
         IEnumerable<MirroredPartition> described = Present.Where(static topic => topic.IsDescribed).SelectMany(static topic => topic.Logs);
         await CompareAsync([.. described.Where(log => !_isDryRun || context.Target.Find(log.Partition) is not null)]);
+
+        // A copy can't grow any more once its settings mark it as a schedule topic.
+        MirroredTopic[] schedules = Array.FindAll(Owned, static topic => topic.IsSchedule);
+        foreach (MirroredTopic topic in schedules) await AddPartitionsAsync(topic);
         await settings.RunAsync(Owned.Where(static topic => !topic.IsConfigured), changes: true);
-        foreach (MirroredTopic topic in Owned) await AddPartitionsAsync(topic);
+        foreach (MirroredTopic topic in Owned.Except(schedules)) await AddPartitionsAsync(topic);
     }
 
     /// <summary>

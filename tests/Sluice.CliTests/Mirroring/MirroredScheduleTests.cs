@@ -55,6 +55,21 @@ public sealed class MirroredScheduleTests : MirrorPair
         Assert.Equal("abcdefghz", await New.ReadDeliveredAsync(dueAt));
     }
 
+    [Fact]
+    public async Task The_copy_of_a_topic_that_has_grown_and_then_become_a_schedule_topic_gets_the_new_partitions()
+    {
+        await Admin(Old).CreateTopicAsync(Schedule, 1, cancellationToken: Token);
+        Mirror(Old, New);
+        await Admin(Old).CreatePartitionsAsync(Schedule, 2, cancellationToken: Token);
+        await Admin(Old).CreateTopicAsync("wide", 2, cancellationToken: Token);
+        await Old.SetTargetAsync("wide");
+
+        Mirror(Old, New);
+
+        Assert.Equal(2, (await Admin(New).DescribeTopicAsync(Schedule, cancellationToken: Token)).Partitions.Count);
+        Assert.Equal("0", await GetAsync(New, Schedule, "sluice.schedule.delay.ms"));
+    }
+
     [Theory]
     [InlineData(true), InlineData(false)]
     public async Task A_schedule_topic_is_not_copied_to_other_offsets(bool isApache)

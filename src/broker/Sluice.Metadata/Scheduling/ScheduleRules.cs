@@ -21,13 +21,20 @@ internal sealed class ScheduleRules(ControllerView view, Func<string, bool>? may
     /// <summary>One schedule topic for each target. Finding them visits the settings of all topics, so it is done only if needed.</summary>
     private Dictionary<string, string> SourcesByTarget => field ??= FindSources();
 
-    /// <summary>Returns why a topic can't get more partitions, if it is a schedule topic.</summary>
-    public static ApiError CheckGrowth(ControllerView view, string topic) => StoredTargetOf(view, topic) is null
-        ? ApiError.None
-        : new(
+    /// <summary>Returns why a topic can't get more partitions, if it is a schedule topic. A paused one has pending records too.</summary>
+    public static ApiError CheckGrowth(ControllerView view, string topic)
+    {
+        IReadOnlyDictionary<string, string> settings = view.Image.Configs.Of(ConfigResource.Topic(topic));
+        bool isPaused = ScheduleSettings.IsPaused(settings);
+        if (!isPaused && ScheduleSettings.TargetOf(settings) is null) return ApiError.None;
+        string advice = isPaused
+            ? $"If the topic has no pending records, first remove its settings {ScheduleSettings.Delay} and {ScheduleSettings.Target}."
+            : "Create a new schedule topic, and keep this one until its records are delivered.";
+        return new(
             ErrorCode.InvalidPartitions,
             $"The schedule topic {topic} can't get more partitions, because a key must reach the partition that holds its pending records. "
-            + "Create a new schedule topic, and keep this one until its records are delivered.");
+            + advice);
+    }
 
     /// <summary>
     /// Checks the settings that a new or an existing topic would have. A target that the topic already has is not checked again, because

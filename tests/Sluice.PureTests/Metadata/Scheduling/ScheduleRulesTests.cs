@@ -121,13 +121,22 @@ public sealed class ScheduleRulesTests
     }
 
     [Fact]
-    public void A_schedule_topic_gets_more_partitions_and_a_finite_retention_only_while_it_is_paused()
+    public void A_schedule_topic_gets_no_more_partitions_even_while_it_is_paused_but_only_once_it_is_an_ordinary_topic_again()
     {
         Assert.Equal(ErrorCode.InvalidPartitions, Grow("later"));
 
         Alter("later", "to");
+        Assert.Equal(ErrorCode.InvalidPartitions, Grow("later"));
 
+        Alter("later", ScheduleSettings.Delay);
         Assert.Equal(ErrorCode.None, Grow("later"));
+    }
+
+    [Fact]
+    public void A_paused_schedule_topic_may_get_a_finite_retention()
+    {
+        Alter("later", "to");
+
         Assert.False(Alter("later", "retention.ms=1000").IsFailure);
     }
 
