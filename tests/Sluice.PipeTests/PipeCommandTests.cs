@@ -136,6 +136,15 @@ public sealed class PipeCommandTests
     }
 
     [Fact]
+    public async Task An_error_of_the_database_ends_the_command_with_its_exit_code()
+    {
+        await using SinkRig rig = await SinkRig.StartAsync("CREATE TABLE t (v int)");
+        string[] delete = ["pipe", "delete", "p", "--database", $"{rig.Database.Url}_typo?connect_timeout=600", "--yes"];
+
+        await RunningPipe.ExpectAsync(rig.Cluster, delete, 3, $"Cannot find the database \"{rig.Database.Name}_typo\"");
+    }
+
+    [Fact]
     [Trait("Category", "Slow")]
     public void The_program_fails_at_once_if_nothing_listens_at_the_address_of_the_database()
     {

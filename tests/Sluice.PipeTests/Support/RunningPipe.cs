@@ -23,7 +23,8 @@ internal sealed partial class RunningPipe : IAsyncDisposable
     /// <param name="cluster">The cluster, whose address is added to the arguments.</param>
     /// <param name="arguments">The arguments of <c>sluice</c>, such as <c>pipe list</c>.</param>
     /// <param name="variables">The environment.</param>
-    public RunningPipe(TestCluster cluster, string[] arguments, IReadOnlyDictionary<string, string>? variables = null)
+    /// <param name="waits">Gets what the command waits for.</param>
+    public RunningPipe(TestCluster cluster, string[] arguments, IReadOnlyDictionary<string, string>? variables = null, Waits? waits = null)
     {
         (_command, _errorWriter) = (string.Join(' ', arguments), TextWriter.Synchronized(_errors));
         _result = Task.Factory.StartNew(Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -39,7 +40,7 @@ internal sealed partial class RunningPipe : IAsyncDisposable
                 Time = _clock,
                 GetVariable = name => variables?.GetValueOrDefault(name),
                 ListenForSignals = () => _signals,
-                Waits = new Waits(TextWriter.Null, TimeProvider.System), // Only a slow machine would print these notices.
+                Waits = waits ?? new Waits(TextWriter.Null, TimeProvider.System), // Only a slow machine would print these notices.
                 CreateClientOptions = cluster.CreateClientOptions,
             });
             return new ProgramResult(code, System.Text.Encoding.UTF8.GetString(output.ToArray()), Errors);

@@ -1,3 +1,4 @@
+using Sluice.Operations.Schemas;
 using Sluice.Testing;
 using Xunit;
 using static Sluice.PipeTests.ToPostgres.SinkRig;
@@ -143,6 +144,22 @@ public sealed class BadRecordTests
 
         Assert.Equal(["1|\\xff41"], await rig.ReadRowsAsync());
         Assert.DoesNotContain("dead letters", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Many_unknown_schemas_do_not_make_a_record_bad_whose_schema_belongs_to_another_subject()
+    {
+        await using SinkRig rig = await StartAsync(Table);
+        await using TestRegistry registry = rig.Cluster.StartSchemaRegistry();
+        using var folder = new TemporaryDirectory();
+        await File.WriteAllTextAsync(folder["row.avsc"], """{"type":"record","name":"R","fields":[{"name":"id","type":"int"}]}""");
+        await RunningPipe.ExpectAsync(rig.Cluster, ["schema", "register", "other", folder["row.avsc"], "--registry", registry.Url], 0);
+        int[] ids = [.. Enumerable.Range(100, SubjectSchemas.MaxMisses), 1];
+        await rig.SendBytesAsync(0, ids.Select(static id => ((byte[]?)null, (byte[]?)[0, 0, 0, 0, (byte)id, 14])));
+
+        await rig.CatchUpAsync("--dead-letters", "--registry", registry.Url);
+
+        Assert.Equal(["7|NULL"], await rig.ReadRowsAsync());
     }
 
     [Fact]
