@@ -107,6 +107,17 @@ public sealed class BackupCommandTests : IAsyncLifetime
         Assert.Equal("-1", (await restored.Client.Admin.DescribeConfigAsync(ConfigTarget.Topic("orders"), Token))["retention.ms"].Value);
     }
 
+    [Fact]
+    public void A_restore_warns_that_it_lifts_the_retention_if_the_backup_has_no_settings()
+    {
+        Folder.Write(_first with { Time = _first.Time.AddHours(1), Settings = null });
+
+        ProgramResult result = Run("restore", TestClusterFiles.WriteSettings(_directory), "--standalone");
+
+        Assert.Equal(ExitCode.Ok, result.ExitCode);
+        Assert.Contains("warning: The backup doesn't say which retention", result.Error, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("60000", "--keep-old-records"), InlineData("60000", "--allow-expired"), InlineData("86400000", null)]
     public async Task A_restore_stops_only_if_the_first_start_would_delete_records(string retentionMs, string? flag)

@@ -39,6 +39,14 @@ public sealed class CapacityTests
         Assert.Contains("\ndisk writes of each\t300000000\t", plan, StringComparison.Ordinal);
     }
 
+    /// <summary>A batch has 71 bytes besides its record, and the journal takes up to 256 KiB.</summary>
+    [Theory]
+    [InlineData(262_073, 100), InlineData(262_074, 1000)]
+    public void Batches_share_a_flush_as_long_as_the_journal_takes_them(int size, int flushes) => Assert.Contains(
+        $"\nflushes of each\t{flushes}\t",
+        RunningCommand.Run($"capacity --rate 1000/s --size {size} --batch 1 --replication 1 --peak 1 --retention 1h --flush-time 10ms").Out,
+        StringComparison.Ordinal);
+
     [Theory]
     [InlineData("--flush-time 0")]
     [InlineData("--peak 0.5x")]

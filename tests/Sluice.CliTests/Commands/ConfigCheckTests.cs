@@ -47,6 +47,12 @@ public sealed class ConfigCheckTests : IDisposable
         Assert.Matches($"\terror\t.*Add the line {setting}=", row);
     }
 
+    [Fact]
+    public void An_open_listener_hides_no_warning_about_the_file_of_another_setting() => Assert.Equal(
+        [$"{TrustStore} error", "ssl.keystore.location warning"],
+        Check($"{Tls}ssl.client.auth=required\nssl.keystore.location=/nowhere.p12", exitCode: 1)
+            .Select(static row => string.Join(' ', row.Split('\t')[..2])));
+
     [Theory]
     [InlineData(Keys)]
     [InlineData($"{OAuth}listener.name.plaintext.oauthbearer.{Issuer}=a")]

@@ -142,6 +142,10 @@ public sealed class DoctorTests
         said,
         string.Concat(FlushFindings.Judge(new(1, null, new(code, "SLU1", "No."))).Select(static one => $"{one.Verdict} {one.Message}")));
 
+    [Fact]
+    public void The_help_says_what_the_doctor_writes_and_what_its_exit_codes_mean() =>
+        Assert.Matches(@"(?s)writes\s+a\s+small\s+file.*The exit code is 0", RunningCommand.Run("doctor --help").Out);
+
     private static MetadataQuorum CreateQuorum(params DateTimeOffset?[] caughtUp) =>
         new(1, 1, 0, [.. caughtUp.Select(static (time, i) => new QuorumNode(i + 1, default, 0) { LastCaughtUp = time })], []);
 }

@@ -41,6 +41,20 @@ public sealed class ScheduleCommandTests
     }
 
     [Fact]
+    public async Task A_list_says_why_its_records_are_not_delivered()
+    {
+        await using TestCluster cluster = await StartAsync();
+        await cluster.ExpectAsync(SetTarget, 0);
+        await cluster.ExpectAsync($"produce later tea -p 0 {Later}", 0);
+        Assert.Equal("", (await cluster.Start("schedule list later").WaitAsync()).Error);
+
+        await cluster.Client.Admin.DeleteTopicAsync("orders");
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(15));
+
+        await cluster.ExpectAsync("schedule list later", 0, "\ttea", "Nothing is delivered from", "\"orders\" does not exist.");
+    }
+
+    [Fact]
     public async Task A_key_that_is_stored_as_a_number_is_listed_with_and_without_its_id()
     {
         await using TestCluster cluster = await StartAsync();

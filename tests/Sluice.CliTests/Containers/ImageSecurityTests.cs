@@ -1,4 +1,6 @@
+using System.Text;
 using Sluice.Cli.Containers.Images;
+using Sluice.Cli.Startup;
 using Sluice.OperationsTests.Deployment;
 using Sluice.Security.Sasl;
 using Xunit;
@@ -157,6 +159,24 @@ public sealed class ImageSecurityTests
         container.WithFile("/etc/kafka/secrets/iris", "lily\n");
         Assert.Equal("/etc/kafka/secrets/a.jks", container.Setting("ssl.keystore.location"));
         Assert.Equal("lily", container.Setting("ssl.key.password"));
+    }
+
+    [Theory]
+    [InlineData("SSL://a:1", "required", "KEYSTORE_PASSWORD=store TRUSTSTORE_PASSWORD=trust")]
+    [InlineData("SSL://a:1", "none", "KEYSTORE_PASSWORD=store")]
+    [InlineData("PLAINTEXT://a:1", "required", "")]
+    public void The_passwords_of_the_stores_that_a_node_needs_are_read_from_their_files(string listener, string clientAuth, string expected)
+    {
+        Dictionary<string, string> variables = new()
+        {
+            ["KAFKA_ADVERTISED_LISTENERS"] = listener, ["KAFKA_SSL_CLIENT_AUTH"] = clientAuth,
+            ["KAFKA_SSL_KEYSTORE_CREDENTIALS"] = "store", ["KAFKA_SSL_TRUSTSTORE_CREDENTIALS"] = "trust",
+        };
+
+        var all = ImageSecrets.Resolve(variables, static path => Encoding.UTF8.GetBytes($"{path["/etc/kafka/secrets/".Length..]}\r\n"));
+
+        Assert.Equal(expected, string.Join(' ', all.Where(static one => one.Key.EndsWith("_PASSWORD", StringComparison.Ordinal))
+            .Select(static one => $"{one.Key["KAFKA_SSL_".Length..]}={one.Value}").Order(StringComparer.Ordinal)));
     }
 
     [Fact]

@@ -166,6 +166,22 @@ public sealed class ImageVariablesTests
         Assert.Equal(flag, container.Translate().FormatFlags!.ElementAtOrDefault(1));
     }
 
+    [Theory]
+    [InlineData("kafka:9093", "OTHER=", "1")]
+    [InlineData("other:9093", "OTHER=", null)]
+    [InlineData("kafka:9093,other:9093", "OTHER=", null)]
+    [InlineData("kafka:9093", "KAFKA_PROCESS_ROLES=broker,controller", null)]
+    public void An_edited_sample_keeps_its_single_replicas_only_with_its_roles_and_no_other_controller(
+        string servers, string variable, string? replicas)
+    {
+        const string Sample = "# The sample.\nprocess.roles=broker,controller\n";
+        FakeContainer container = new FakeContainer(variable).WithFile(EditedFile.Sample, Sample).WithFile(
+            "/etc/kafka/server.properties",
+            $"# sluice image:\n{Sample}# End of the sample.\ncontroller.quorum.bootstrap.servers={servers}");
+
+        Assert.Equal(replicas, container.Setting("offsets.topic.replication.factor"));
+    }
+
     [Fact]
     public void The_topics_to_create_are_read_and_a_wrong_one_gets_a_warning()
     {

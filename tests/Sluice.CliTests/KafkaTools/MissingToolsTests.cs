@@ -11,4 +11,7 @@ public sealed class MissingToolsTests
     [InlineData("kafka-something-else", "Sluice does not have this tool.")]
     [InlineData("kafka-mirror-maker", "Sluice does not have this tool. Use sluice mirror.")]
     public void A_missing_tool_is_explained(string tool, string text) => Assert.Equal(text, MissingTools.Explain(tool));
+
+    [Fact]
+    public void A_program_that_is_not_called_by_the_name_of_a_tool_is_none() => Assert.Null(MultiCall.ToolName());
 }

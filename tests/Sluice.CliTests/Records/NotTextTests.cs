@@ -51,6 +51,17 @@ public sealed class NotTextTests(SchemaCluster sluice) : IClassFixture<SchemaClu
     }
 
     [Fact]
+    public async Task An_import_sends_no_row_of_a_long_file_whose_last_line_is_not_text()
+    {
+        string topic = await sluice.Cluster.NewTopicAsync();
+        string path = Save("a.txt", $"a\n{new string('b', 300_000)}\nä");
+
+        string error = sluice.Run(["topic", "import", topic, path, "--format", "lines"], exitCode: ExitCode.Failed).Error;
+
+        Assert.Matches("(?s)line 3 of .*Nothing was written", error);
+    }
+
+    [Fact]
     public async Task The_format_of_kcat_keeps_binary_values()
     {
         string topic = await sluice.Cluster.NewTopicAsync();
@@ -138,6 +149,18 @@ public sealed class NotTextTests(SchemaCluster sluice) : IClassFixture<SchemaClu
         byte[] buffer = [.. "....."u8];
 
         Assert.Equal((true, 2, ".ab.."), (input.CanRead, input.Read(buffer, 1, 2), Encoding.UTF8.GetString(buffer)));
+    }
+
+    [Fact]
+    public void Disposing_decoded_input_ends_it_and_leaves_its_source_open()
+    {
+        using var source = new MemoryStream([1]);
+        DecodedInput input = DecodedInput.OfBytes(source);
+
+        input.Dispose();
+
+        Assert.Throws<ObjectDisposedException>(input.CheckToEnd);
+        Assert.Equal(1, source.ReadByte());
     }
 
     [Theory]

@@ -149,4 +149,27 @@ public sealed class SchemaCommandTests(SchemaCluster sluice) : IClassFixture<Sch
 
         Assert.Equal("\"ada\" -1\n\"ada\" -1\n", sluice.Run($"consume {topic} --from 1 --decode -f '%k %V'").Out);
     }
+
+    [Fact]
+    public async Task An_imported_row_may_name_another_subject_than_that_of_its_topic()
+    {
+        string topic = await sluice.Cluster.NewTopicAsync();
+        sluice.Run($"schema register {topic}-value -", "\"string\"");
+        sluice.Run($"schema register {topic}-other -", "\"long\"");
+
+        sluice.Run($"topic import {topic} --format jsonl", $$"""{"key":null,"value":7,"valueSchema":"{{topic}}-other"}""");
+
+        Assert.Equal("7\n", sluice.Run($"consume {topic} --decode").Out);
+    }
+
+    [Fact]
+    public void A_dry_run_refuses_the_schema_that_the_real_run_would_refuse()
+    {
+        sluice.Run("schema register rehearsed -", "\"int\"");
+
+        string refusal = sluice.Run("schema register rehearsed - --dry-run", "\"string\"", ExitCode.Failed).Error;
+
+        Assert.Contains("The schema is not compatible with \"rehearsed\".", refusal, StringComparison.Ordinal);
+        Assert.Contains("Would register", sluice.Run("schema register rehearsed - --dry-run", "\"long\"").Error, StringComparison.Ordinal);
+    }
 }

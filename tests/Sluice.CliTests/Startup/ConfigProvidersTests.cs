@@ -36,6 +36,15 @@ public sealed class ConfigProvidersTests : IDisposable
     }
 
     [Fact]
+    public void A_file_of_a_directory_that_is_not_text_is_named_with_its_path()
+    {
+        string path = Path.Join(Directory.CreateDirectory($"{_folder}/ok").FullName, "binary");
+        File.WriteAllBytes(path, [0xE4]);
+
+        Assert.Contains($"line 1 of {path}", Assert.Throws<CommandFailedException>(() => Resolve("${dir:~/ok:binary}")).Message);
+    }
+
+    [Fact]
     public void A_placeholder_in_the_metadata_has_no_effect()
     {
         const string name = "listener.name.a.ssl.key.password";

@@ -86,6 +86,20 @@ public sealed class ResetInputTests
         $"line {line} of plan.csv, because", Assert.Throws<CommandFailedException>(() => Parse(text, onlyGroup)).Message,
         StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("\n"), InlineData("\r"), InlineData("\r\n")]
+    public void Of_a_quote_that_is_not_closed_only_the_first_line_is_shown(string end) => Assert.Equal(
+        "line 1 of plan.csv, because a quote is not closed at the end of its cell: \"t,0,11",
+        Assert.Throws<CommandFailedException>(() => Parse($"\"t,0,11{end}t,1,12", "g")).Message);
+
+    [Theory]
+    [InlineData(24, ""), InlineData(25, "\"")]
+    public void Long_names_are_exported_in_quotes_as_by_Kafka(int length, string quote)
+    {
+        string topic = new('t', length);
+        Assert.Equal($"{quote}{topic}{quote},1,7\n", ResetCsv.Format([new("g", new(topic, 1), 7)], hasGroups: false));
+    }
+
     private static IEnumerable<GroupOffset> Parse(string text, string? onlyGroup) =>
         ResetCsv.Parse(text, "plan.csv", onlyGroup).Select(static row => row.Target);
 }
