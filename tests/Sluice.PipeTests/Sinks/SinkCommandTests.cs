@@ -68,6 +68,7 @@ public sealed class SinkCommandTests : IAsyncLifetime
     [Theory]
     [InlineData(6_000, true)]
     [InlineData(45_000, true, "-X", "group.protocol=classic")]
+    [InlineData(60_000, true, "-X", "session.timeout.ms=60000")]
     [InlineData(6_000, false, "-X", "max.partition.fetch.bytes=2000000")]
     public async Task A_sink_has_a_short_session_and_small_fetches_unless_the_user_has_a_setting_for_them(
         int sessionMs, bool hasSmallFetches, params string[] flags)

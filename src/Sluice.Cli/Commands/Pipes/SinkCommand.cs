@@ -71,7 +71,7 @@ internal abstract class SinkCommand(string kind, string description) : PipeComma
 
         // The partitions of a killed process wait for its session to end. Only in the classic protocol can a client make that short,
         // and a short one is safe here, because a process that has lost its partitions can't commit over the next one.
-        if (properties.Values.ContainsKey("group.protocol") || properties.Values.ContainsKey("session.timeout.ms")) return;
-        properties.Set("group.protocol", "classic").Set("session.timeout.ms", "6000").SetDefault("heartbeat.interval.ms", "1000");
+        if (properties.Values.ContainsKey("group.protocol")) return;
+        properties.Set("group.protocol", "classic").SetDefault("session.timeout.ms", "6000").SetDefault("heartbeat.interval.ms", "1000");
     }
 }
