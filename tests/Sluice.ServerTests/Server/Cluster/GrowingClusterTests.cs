@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Sluice.Metadata;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
@@ -65,12 +66,16 @@ public sealed class GrowingClusterTests
         client.FindCoordinator("g");
         Assert.Equal(ErrorCode.None, client.AlterBrokers((ReplicationGrowth.ExcludeSetting, InternalTopics.Offsets)));
 
+        cluster.Log.Level = LogLevel.Information;
         cluster.Members[1].Start();
         cluster.Members[2].Start();
         Assert.False(cluster.RunUntil(HasGrown, maxMs: 25_000));
 
         Assert.Equal(ErrorCode.None, client.AlterBrokers((ReplicationGrowth.ExcludeSetting, null)));
         Assert.True(cluster.RunUntil(HasGrown));
+        Assert.Equal(
+            [$"Balancing: There are more brokers now, so replicas are added to {InternalTopics.Offsets}. "],
+            cluster.Log.Lines.Where(static line => line.Contains("more brokers now", StringComparison.Ordinal)).Distinct());
 
         bool HasGrown() => Find(cluster, InternalTopics.Offsets) is { Isr.Length: 3, IsReassigning: false };
     }

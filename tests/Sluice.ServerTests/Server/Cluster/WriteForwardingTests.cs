@@ -185,13 +185,15 @@ public sealed class WriteForwardingTests : MovingLeader
     [Fact]
     public void Records_that_have_piled_up_are_passed_on_two_megabytes_at_a_time()
     {
+        const int Bytes = ((2 << 20) - 1) / 49; // so many batches leave one byte of room, which is enough for another
         Move();
         Nodes.Links.Cut(Next.Host, Former.Host);
-        for (int i = 0; i < 50; i++) Send(new string('x', 50_000), acks: 0);
+        string value = new('x', (2 * Bytes) - Batches.Of(new string('x', Bytes)).Length);
+        for (int i = 0; i < 53; i++) Send(value, acks: 0);
         Assert.True(Nodes.RunUntil(() => !Producer.Pump() && Producer.BytesUnsent == 0));
         Pass(50);
 
-        Assert.Equal([1, 42, 7], [CountNextRound(), CountNextRound(), CountNextRound()]);
+        Assert.Equal([1, 50, 2], [CountNextRound(), CountNextRound(), CountNextRound()]);
 
         long CountNextRound()
         {
@@ -249,6 +251,27 @@ public sealed class WriteForwardingTests : MovingLeader
             Pass(200);
             return Next.Broker.Network.Loops[0].ConnectionCount - before;
         }
+    }
+
+    [Fact]
+    public void A_record_waits_for_a_partition_without_a_leader_until_its_own_time_is_over()
+    {
+        Move();
+        Assign(Next.Id);
+        Pass(500);
+        Nodes.Links.Cut(Former.Host, Next.Host);
+        Send("under way", acks: 0);
+        Pass(1_000);
+        Send("waits", acks: 0);
+        Pass(20);
+        Next.Kill();
+        var forwarders = Former.Broker!.Network.Loops[0].Forwarders;
+
+        Pass(29_900);
+        Assert.Equal((false, true), (State.HasLeader, Assert.Single(forwarders).IsBusy));
+
+        Pass(200);
+        Assert.Empty(forwarders);
     }
 
     [Fact]

@@ -58,6 +58,19 @@ public sealed class BrokerRequestsTests
     }
 
     [Fact]
+    public void The_first_connection_that_becomes_free_takes_a_queue_that_waits()
+    {
+        List<int> sentAtResponse = [];
+
+        OnLoop(() =>
+        {
+            for (int i = 0; i < 33; i++) _requests.Send(broker: 1, i, (i, i), _ => sentAtResponse.Add(_requests.Sent.Count));
+        });
+
+        Assert.Equal([32, 33], sentAtResponse[..2]);
+    }
+
+    [Fact]
     public void A_failed_request_fails_all_items_that_wait_and_later_items_are_sent_again()
     {
         _requests.Fails = true;

@@ -210,6 +210,14 @@ public sealed class ShardHostTests : IDisposable
     }
 
     [Fact]
+    public void The_warning_about_evicted_offsets_names_a_group()
+    {
+        new NoteLog(_log, _fixture.Partition.Name).Write(new ShardNote(NoteKind.OffsetsEvicted, "idle"), _fixture.Loop.Now);
+
+        Assert.Contains("lose their offsets, such as \"idle\".", Assert.Single(_log.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Groups_that_do_not_fit_into_the_memory_fail_only_their_own_shard()
     {
         Load(new FakeShard());

@@ -88,6 +88,21 @@ public sealed class ClientConnectionTests
     }
 
     [Fact]
+    public void A_turn_to_exceed_the_budget_is_good_for_one_large_request()
+    {
+        _client.Handler = static context => Answer(context);
+        _client.UseUpBudget();
+        _client.Send(ApiKey.Produce, bytes: BufferPool.SlabBytes);
+        _client.Pass(50);
+
+        _client.Send(ApiKey.Produce, bytes: BufferPool.SlabBytes);
+        Assert.Single(Started);
+
+        _client.Pass(50);
+        Assert.Equal(2, Started.Count);
+    }
+
+    [Fact]
     public void While_the_budget_is_used_up_nothing_is_received_behind_a_request_in_progress()
     {
         _client.UseUpBudget();
@@ -171,6 +186,19 @@ public sealed class ClientConnectionTests
 
         _client.OnLoop(() => Answer(Started[1], records: file.Region(0, 10)));
         Assert.Equal((0, 0), (file.Held, _client.Socket.Responses().Count()));
+    }
+
+    [Fact]
+    public void A_dropped_response_is_logged_at_once_although_the_close_waits_for_an_earlier_one()
+    {
+        _client.Send(ApiKey.Produce, count: 2);
+        _client.UseUpBudget();
+        _client.Socket.SendStatus = IoStatus.WouldBlock;
+        _client.OnLoop(() => Answer(Started[0]));
+
+        _client.OnLoop(() => Answer(Started[1], NetworkLimits.TurnBytes + 1));
+
+        Assert.Equal((false, "OutOfMemory"), (_client.Socket.IsClosed, Assert.Single(_client.Logged)));
     }
 
     [Fact]

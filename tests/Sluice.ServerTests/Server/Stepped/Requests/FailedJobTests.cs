@@ -67,6 +67,7 @@ public sealed class FailedJobTests
     {
         _admin.Metadata(Letters);
         _node.RunFor(1_000);
+        Assert.True(HasLetterTopic());
 
         CountDeliveries();
 
@@ -90,7 +91,9 @@ public sealed class FailedJobTests
         _admin.AlterBrokers(NoCreation);
         Assert.Equal(5, CountDeliveries());
 
-        _node.RunFor(70_000);
+        _node.RunFor(50_000);
+        Assert.Equal(0, CountDeliveries());
+        _node.RunFor(20_000);
         Assert.Equal(1, CountDeliveries());
         Restart();
         Assert.Equal(1, CountDeliveries());
