@@ -5,6 +5,7 @@ using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Settings;
 using Sluice.Stepped;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Journal;
 using Sluice.Tests.Server.Partitions;
@@ -138,6 +139,32 @@ public sealed class LostEndTests
 
         var offsets = new OffsetCheckpointFile(First.Disk, $"{First.LogDirs[0]}/{OffsetCheckpointFile.HighWatermarkName}").Read();
         Assert.Equal((0, 2), (offsets[new(Topic, 0)], offsets[new("unflushed", 0)]));
+    }
+
+    [Fact]
+    public void Flushing_does_not_count_as_turned_on_while_the_disk_has_no_room_for_the_lower_high_watermarks()
+    {
+        Write(nodes: 1, flushes: false, waitsForCheckpoint: true);
+        First.Configure((OwnSettings.FlushBeforeAck, "true"));
+        First.Crash(CrashPolicies.LoseUnsynced);
+        First.Disk.Faults = new NoRoomFor($"{OffsetCheckpointFile.HighWatermarkName}.");
+
+        First.Start();
+        WaitFor(() => First.Broker!.View.Topics.Find(Topic)?[0]?.Directory is { IsOffline: false });
+
+        Assert.False(new FlushingFile(First.Disk, First.LogDirs[0]).Exists);
+    }
+
+    [Fact]
+    public void A_power_cut_after_a_clean_stop_is_no_reason_to_suspect_a_loss()
+    {
+        Write(nodes: 1, flushes: false, waitsForCheckpoint: false);
+        First.BeginStop();
+        WaitFor(() => First.HasStopped);
+
+        CutPower([First]);
+
+        Assert.Empty(Findings);
     }
 
     [Fact]
@@ -335,4 +362,12 @@ public sealed class LostEndTests
     }
 
     private void WaitFor(Func<bool> condition) => Assert.True(_cluster.RunUntil(condition), string.Join('\n', _cluster.Log.Lines));
+
+    private sealed class NoRoomFor(string inPath) : IDiskFaults
+    {
+        public DiskFault Before(in DiskOperation operation) =>
+            operation.Kind == DiskOperationKind.Write && operation.Path.Contains(inPath, StringComparison.Ordinal)
+                ? new(DiskFailure.Full)
+                : default;
+    }
 }

@@ -257,6 +257,23 @@ public sealed class SharedFlushTests
     }
 
     [Fact]
+    public void A_file_that_has_become_full_meanwhile_is_sealed_as_soon_as_the_one_before_is_retired()
+    {
+        SteppedNode node = Start();
+        SteppedClient client = node.Connect();
+        node.Disk.ResumeIntervalBytes = 1_000;
+        node.Scheduler.Held = static lane => lane.StartsWith("journal-", StringComparison.Ordinal);
+        foreach (char value in "cdefghijk") ProduceToAll(client, $"{value}");
+        node.RunUntilIdle();
+        string[] inUse = Journals(node);
+
+        node.Scheduler.Held = null;
+        node.RunUntilIdle();
+
+        Assert.Equal((2, 0), (inUse.Length, inUse.Intersect(Journals(node)).Count()));
+    }
+
+    [Fact]
     public void The_revocations_of_a_deleted_topic_go_with_their_entries_and_a_failure_to_delete_them_stops_the_directory()
     {
         SteppedNode node = Start(("log.dirs", "/a"), ("metadata.log.dir", "/m"));

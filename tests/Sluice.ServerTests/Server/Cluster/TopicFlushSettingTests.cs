@@ -52,6 +52,24 @@ public sealed class TopicFlushSettingTests
     }
 
     [Fact]
+    public void A_start_flushes_what_it_recovers_only_for_the_topics_that_promise_flushes()
+    {
+        SteppedNode node = SteppedNode.Running();
+        SteppedClient client = node.Connect();
+        client.CreateTopic("always");
+        client.CreateTopic("counted", 1, (OfTopic, "false"), ("flush.messages", "5"));
+        client.CreateTopic("never", 1, (OfTopic, "false"));
+        node.Kill();
+
+        node.Start();
+
+        Assert.Equal(
+            ["always", "counted"],
+            node.Node!.View.Topics.Topics.Where(static one => one[0]!.Log!.Opening.FlushesRecovered).Select(static one => one.Name)
+                .Order());
+    }
+
+    [Fact]
     public void An_internal_topic_refuses_the_setting()
     {
         SteppedClient client = SteppedNode.Running(1, SteppedOptions.With(SteppedTransactions.Settings())).Connect();

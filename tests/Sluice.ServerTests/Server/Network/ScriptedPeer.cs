@@ -16,12 +16,25 @@ internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highest
 
     private readonly List<Caller> _callers = [];
     private IConnection? _connection; // of the request that was read last
+    private byte[] _taken = [];
 
     /// <summary>Takes the next request if it has arrived. The probes of other nodes have connections of their own.</summary>
     public (short Version, int CorrelationId)? TakeRequest()
     {
         if (listener.Accept(out _) is { } accepted) _callers.Insert(0, new Caller(accepted));
         return _callers.Select(TakeRequest).FirstOrDefault(request => request is not null);
+    }
+
+    /// <summary>Reads the request that was taken last, which must have a flexible version.</summary>
+    public TRequest ReadTaken<TRequest>()
+        where TRequest : IMessage, new()
+    {
+        int clientIdLength = BinaryPrimitives.ReadInt16BigEndian(_taken.AsSpan(HeaderLength));
+        var reader = new WireReader(_taken.AsSpan(HeaderLength + sizeof(short) + clientIdLength));
+        reader.SkipTags();
+        var request = new TRequest();
+        request.Read(ref reader, BinaryPrimitives.ReadInt16BigEndian(_taken.AsSpan(6)));
+        return request;
     }
 
     /// <summary>Sends a response with any bytes after the correlation id.</summary>
@@ -46,6 +59,7 @@ internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highest
             var requested = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(received.AsSpan(4));
             short version = BinaryPrimitives.ReadInt16BigEndian(received.AsSpan(6));
             int correlationId = BinaryPrimitives.ReadInt32BigEndian(received.AsSpan(8));
+            _taken = received[..length];
             received.AsSpan(length, caller.Filled - length).CopyTo(received);
             caller.Filled -= length;
             _connection = caller.Connection;

@@ -134,6 +134,20 @@ public sealed class PartitionDrainTests : IDisposable
         Assert.Equal((false, error), (Partition.TryWait(waiter), waiter.Error));
     }
 
+    [Fact]
+    public void What_was_committed_and_flushed_to_its_end_before_a_handover_is_acknowledged_after_it()
+    {
+        Write();
+        Fetch(1, 2, 3);
+        Partition.Leader!.OnFlushed(1, Now);
+        var waiter = new Waiter(_fixture.Loop) { EndOffset = 1, Leader = Partition.Leader, NeedsCommit = true, NeedsFlush = true };
+        Assert.Equal(1, Partition.TryOfferHandover(1, Now));
+
+        Partition.Follow(leaderEpoch: 2, _wake);
+
+        Assert.Equal((false, ErrorCode.None), (Partition.TryWait(waiter), waiter.Error));
+    }
+
     [Theory]
     [InlineData(new int[0], null)]
     [InlineData(new[] { 3 }, "13")]

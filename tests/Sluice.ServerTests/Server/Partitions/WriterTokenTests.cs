@@ -10,6 +10,21 @@ public sealed class WriterTokenTests : IDisposable
 {
     private readonly PartitionFixture _fixture = new();
 
+    [Theory]
+    [InlineData(false, "loop-0")]
+    [InlineData(true, "append")]
+    public void Quick_work_of_the_writer_leaves_the_loop_only_if_appends_do(bool takesAllWrites, string lane)
+    {
+        _fixture.TakeAllWrites = takesAllWrites;
+        string? ranOn = null;
+
+        _fixture.Loop.Post(loop =>
+            _fixture.Partition.RunAsWriter(loop, (_, _) => _fixture.Scheduler.Running, name => ranOn = name, isSlow: false));
+        _fixture.Pass(0);
+
+        Assert.Equal(lane, ranOn);
+    }
+
     [Fact]
     public void A_processor_loop_appends_at_once_if_the_token_is_free()
     {

@@ -43,6 +43,18 @@ public sealed class ClockJumpTests
     }
 
     [Fact]
+    public void An_idle_node_notices_that_its_clock_was_behind_for_a_few_seconds()
+    {
+        SteppedNode node = SteppedNode.Running();
+        node.Time.JumpWall(-TenYearsMs);
+        node.RunFor(3_000);
+
+        node.Time.JumpWall(TenYearsMs);
+
+        Assert.Equal(node.NowMs - TenYearsMs, node.Node!.Parts.Seams.Ages.ExpiryTimeMs(periodMs: 60_000));
+    }
+
+    [Fact]
     public void Records_and_offsets_outlast_a_clock_that_is_ahead_and_then_expire_in_time()
     {
         SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(

@@ -1,5 +1,7 @@
+using Sluice.Metadata.Health;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Journal;
 using Xunit;
@@ -83,6 +85,31 @@ public sealed class LogFlusherTests
         node.Scheduler.Held = null;
         node.RunUntil(() => node.IsStopped);
         Assert.NotNull(node.Disk.Find($"{node.Settings.Disk.LogDirs[0]}/{CleanShutdownFile.Name}"));
+    }
+
+    [Fact]
+    public void On_a_full_disk_the_next_flush_deletes_the_spare_file_and_the_watch_for_hanging_disks_sees_that()
+    {
+        SteppedNode node = SteppedNode.Running();
+        node.Connect().CreateTopic("t");
+        node.Connect().Produce("t", 0, Batches.Of("a"));
+        node.RunFor(31_000);
+        Partition partition = node.Node!.View.Topics.Find("t")![0]!;
+        node.Disk.CapacityBytes = node.Disk.UsedBytes;
+        node.RunUntil(() => partition.LacksSpace);
+        Assert.Single(JournalName.List(node.Disk, "/data"));
+        HashSet<IoKind> seen = [];
+        node.Disk.Interleave = () => seen.UnionWith(node.Scheduler.Running == "journal-/data" ? Busy() : []);
+
+        node.Node.Parts.RequestFlush(partition);
+        node.RunUntilIdle();
+
+        Assert.Empty(JournalName.List(node.Disk, "/data"));
+        Assert.Equal([IoKind.Background], seen);
+        Assert.Empty(Busy());
+
+        IEnumerable<IoKind> Busy() =>
+            node.Node.Parts.Seams.Io.Slots.Select(static slot => slot.Kind).Where(static kind => kind != IoKind.None);
     }
 
     private static ProduceResponse? TryTake(SteppedClient producer) =>
