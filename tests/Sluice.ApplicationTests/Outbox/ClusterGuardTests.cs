@@ -133,6 +133,73 @@ public sealed class ClusterGuardTests : IAsyncDisposable
         Assert.True(Guard.Conflict is not null || waited.Elapsed.TotalSeconds > 4, "The start has not waited until its limit.");
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(Foreign)]
+    public async Task A_starting_relay_has_the_lease_under_the_id_of_its_cluster_or_knows_why_not(string? other)
+    {
+        await PrepareAsync();
+        if (other is not null) await LeaseAsync(_options.Database, other);
+        await using DbCommand owner = _options.Database.CreateCommand("select owner from sluice_relay");
+        (bool HasConflict, object? Owner)? beforeLoops = null;
+        using OutboxService service = CreateService(onRelay: () => beforeLoops ??= (Guard.Conflict is not null, owner.ExecuteScalar()));
+        var waited = Stopwatch.StartNew();
+
+        await service.StartedAsync(Token);
+        bool mayHaveGivenUp = waited.Elapsed.TotalSeconds > 2.5;
+        await service.StopAsync(Token);
+
+        Assert.SkipWhen(mayHaveGivenUp, "The machine is too slow for the limits of the start.");
+        Assert.NotEmpty(Guard.Self.ClusterId);
+        Assert.Equal((other is not null, other ?? $"{Guard.Self}"), beforeLoops);
+    }
+
+    [Fact]
+    public async Task A_host_that_never_relays_finds_out_that_the_same_addresses_lead_to_another_cluster()
+    {
+        await PrepareAsync();
+        await LeaseAsync(_options.Database, $"peer/1/r|other|{Guard.Self.Addresses}");
+        _options.RunRelay = false;
+        using OutboxService service = CreateService();
+
+        await service.StartedAsync(Token);
+        await Until.TrueAsync(() => !_log.All.IsEmpty);
+        await service.StopAsync(Token);
+
+        Assert.Contains($"other, but this host uses the cluster {Guard.Self.ClusterId}.", _log.All.Single(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_running_host_reads_the_lease_once_in_each_retry_interval()
+    {
+        await PrepareAsync();
+        await LeaseAsync(_options.Database, Foreign);
+        await _kafka.PingAsync(Token);
+        (_options.RunRelay, _options.RetryInterval, _connections) = (false, TimeSpan.FromHours(1), 0);
+        using OutboxService service = CreateService();
+
+        await service.StartedAsync(Token);
+        await Until.TrueAsync(() => !_log.All.IsEmpty);
+        await service.StopAsync(Token);
+
+        Assert.Equal(1, _connections);
+    }
+
+    [Fact]
+    public async Task The_first_query_for_the_lease_is_no_part_of_the_trace_that_starts_the_host()
+    {
+        await PrepareAsync();
+        Activity? query = null;
+        _options.UseSqlite(new WatchedSource(_options.Database.ConnectionString, () => query = Activity.Current));
+        using OutboxService service = CreateService();
+        using Activity start = new Activity("start") { ActivityTraceFlags = ActivityTraceFlags.Recorded }.Start();
+
+        await service.StartingAsync(Token);
+        await Until.TrueAsync(() => query is not null); // On a slow machine, the start doesn't wait for its query.
+
+        Assert.Equal((null, false), (query!.Parent, query.Recorded));
+    }
+
     [Fact]
     public async Task A_relay_keeps_its_lease_row_until_it_has_learned_its_cluster_and_then_does_not_wait_for_itself()
     {
@@ -211,7 +278,15 @@ public sealed class ClusterGuardTests : IAsyncDisposable
         await RunAsync(_options.Database, _options.GetSchemaScript());
     }
 
-    private OutboxService CreateService() => new(
-        _options, () => _options.RunRelay ? null! : throw new InvalidOperationException("Only a relay needs a producer."),
-        new(TimeSpan.FromHours(1)), new(_options, Stub.Of<IMeterFactory>((_, _) => _meter)), _log);
+    /// <param name="onRelay">Is called before the loops of the relay begin.</param>
+    private OutboxService CreateService(Action? onRelay = null)
+    {
+        return new(_options, GetProducer, new(TimeSpan.FromHours(1)), new(_options, Stub.Of<IMeterFactory>((_, _) => _meter)), _log);
+
+        IProducer<byte[], byte[]> GetProducer()
+        {
+            onRelay?.Invoke();
+            return _options.RunRelay ? null! : throw new InvalidOperationException("Only a relay needs a producer.");
+        }
+    }
 }

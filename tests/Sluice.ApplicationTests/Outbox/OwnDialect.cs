@@ -9,6 +9,8 @@ internal sealed class OwnDialect : OutboxDialect
     private const string Now = "unixepoch() * 1000";
     private const string Select = "select topic, k, v, headers, hash, n, error, blocks, added";
 
+    public int LaterReads { get; private set; }
+
     public override string CreateTables(string prefix) => $"""
         create table {prefix}_seen (consumer, id, added, primary key (consumer, id));
         create table {prefix}_lease (id integer primary key, owner, expires);
@@ -29,8 +31,11 @@ internal sealed class OwnDialect : OutboxDialect
     public override string ReadFailedEvents(string prefix, int limit) =>
         $"{Select} from {prefix} where failed is not null order by failed limit {limit}";
 
-    public override string ReadLaterEvents(string prefix, IReadOnlyList<long> hashes, long afterSequence) =>
-        $"{Select} from {prefix} where n > {afterSequence} and hash in ({string.Join(',', hashes)})";
+    public override string ReadLaterEvents(string prefix, IReadOnlyList<long> hashes, long afterSequence)
+    {
+        LaterReads++;
+        return $"{Select} from {prefix} where n > {afterSequence} and hash in ({string.Join(',', hashes)})";
+    }
 
     public override string DeleteEvents(string prefix, IReadOnlyList<long> sequences) =>
         $"delete from {prefix} where n in ({string.Join(',', sequences)})";

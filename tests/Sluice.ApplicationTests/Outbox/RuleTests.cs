@@ -142,6 +142,15 @@ public sealed class RuleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_batch_that_lacks_one_byte_takes_a_further_event()
+    {
+        await AddAsync("t-1 t-2 t-3");
+        Query($"update sluice_outbox set key = zeroblob({EventTable.MaxBatchBytes} - 4 - length(headers)) where sequence = 1");
+
+        Assert.Equal([1, 2], (await new EventTable(_options).ReadNewAsync(_connection, 9, Token)).Select(static one => one.Sequence));
+    }
+
+    [Fact]
     public async Task Events_are_added_all_or_none()
     {
         Query("create unique index once on sluice_outbox (value)");

@@ -107,6 +107,23 @@ public sealed class WithdrawnEventTests : IDisposable
         Assert.True(await CreateRelay(null!, isForRetries: true).PublishAsync(Token));
     }
 
+    [Theory]
+    [InlineData("+a1", 2, 0)]
+    [InlineData("+a1", 1, 1)]
+    [InlineData("!a1", 2, 1)]
+    public async Task A_new_batch_costs_a_query_for_later_rows_only_if_it_is_full_or_was_probed(string row, int batchSize, int queries)
+    {
+        var dialect = new OwnDialect();
+        _options.Use(_options.Database, dialect).BatchSize = batchSize;
+        using DbCommand create = _connection.CreateCommand(_options.GetSchemaScript());
+        await create.ExecuteNonQueryAsync(Token);
+        await AddAsync(row);
+
+        await DrainAsync();
+
+        Assert.Equal((row, queries), (Assert.Single(_sent), dialect.LaterReads));
+    }
+
     [Fact]
     public async Task The_later_rows_of_several_keys_begin_behind_the_first_of_their_events()
     {

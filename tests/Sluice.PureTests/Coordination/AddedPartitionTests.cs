@@ -106,6 +106,32 @@ public sealed class AddedPartitionTests
     }
 
     [Fact]
+    public void A_loaded_assignment_does_not_count_for_a_later_group_of_the_same_name()
+    {
+        TestConsumer member = new TestConsumer(_shard, "g", "m").Join("orders").Confirm();
+        GrowUnseen(3);
+        member.Leave();
+        _shard.Advance(2 * _shard.Cluster.Settings.OffsetsRetentionMs);
+        Assert.Empty(_shard.Shard.Groups);
+
+        new TestConsumer(_shard, "g", "later").Join("orders");
+
+        Assert.Equal(-1, _shard.Fetch("g", "orders", 2));
+    }
+
+    [Fact]
+    public void A_loaded_group_that_leaves_without_a_commit_before_the_topic_grows_chooses_its_own_start()
+    {
+        TestConsumer member = new TestConsumer(_shard, "g", "m").Join("orders").Confirm();
+        _shard.Reload();
+        member.Leave();
+
+        Grow(3);
+
+        Assert.Equal(-1, _shard.Fetch("g", "orders", 2));
+    }
+
+    [Fact]
     public void A_commit_before_the_start_is_written_does_not_hide_the_partition_from_the_next_coordinator()
     {
         _shard.Commit("g", "orders", 0, 5);
@@ -174,6 +200,7 @@ public sealed class AddedPartitionTests
     [InlineData("stable", 0)]
     [InlineData("rebalancing", -1)]
     [InlineData("other protocol", -1)]
+    [InlineData("negative partition", -1)]
     public void The_assignment_of_a_classic_group_counts_only_while_it_is_complete(string state, long start)
     {
         JoinGroupRequest join = ClassicCalls.JoinRequest("", protocols: "range");
@@ -181,10 +208,11 @@ public sealed class AddedPartitionTests
         join.Protocols[0].Metadata = Convert.FromHexString("0000" + "00000001" + "0006" + "6F7264657273" + "FFFFFFFF");
         var joined = _shard.Join(join, version: 3);
         _shard.Advance(5_000);
-        byte[] firstPartition = Convert.FromHexString("0000" + "00000001" + "0006" + "6F7264657273" + "00000001" + "00000000" + "FFFFFFFF");
+        string partition = state == "negative partition" ? "FFFFFFFF" : "00000000";
+        byte[] assignment = Convert.FromHexString("0000" + "00000001" + "0006" + "6F7264657273" + "00000001" + partition + "FFFFFFFF");
         string member = joined.Response.MemberId;
         var sync = new SyncGroupRequest { GroupId = ClassicCalls.Group, GenerationId = 1, MemberId = member };
-        sync.Assignments.Add(new() { MemberId = member, Assignment = firstPartition });
+        sync.Assignments.Add(new() { MemberId = member, Assignment = assignment });
         if (state != "rebalancing") _shard.Sync(sync);
         Assert.Equal(state == "other protocol" ? -1 : 0, _shard.Fetch(ClassicCalls.Group, "orders", 2));
 
@@ -232,6 +260,15 @@ public sealed class AddedPartitionTests
         offsets.Set(new CommittedOffset(1, 5, -1, "", 0, -1, new Uuid(2, 2)));
 
         Assert.Equal((1, null), (offsets.FindKnownPartitions(new Uuid(1, 1)), offsets.FindKnownPartitions(new Uuid(2, 2))));
+    }
+
+    [Fact]
+    public void An_offset_from_Kafka_4_0_does_not_say_how_many_partitions_its_group_knew()
+    {
+        var offsets = new TopicOffsets("orders");
+        offsets.Set(new CommittedOffset(0, 5, -1, "", 0, -1, TopicId: default));
+
+        Assert.Null(offsets.FindKnownPartitions(topicId: default));
     }
 
     [Theory]

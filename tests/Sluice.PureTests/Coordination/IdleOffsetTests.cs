@@ -37,11 +37,13 @@ public sealed class IdleOffsetTests
         Assert.Equal(isKept, _shard.Shard.TryFind("g", out _));
     }
 
-    [Fact]
-    public void A_commit_that_names_its_own_retention_is_obeyed()
+    [Theory]
+    [InlineData(Hour)]
+    [InlineData(long.MinValue)] // It ends before 1970.
+    public void A_commit_that_names_its_own_retention_is_obeyed(long retentionMs)
     {
         OffsetCommitRequest request = OffsetClient.Request("g", ("orders", 0, 5));
-        request.RetentionTimeMs = Hour;
+        request.RetentionTimeMs = retentionMs;
         _shard.Commit(request, version: 4);
 
         _shard.Advance(3 * Hour);
@@ -107,12 +109,13 @@ public sealed class IdleOffsetTests
     [InlineData(5, 2)]
     public void A_round_takes_a_quarter_of_the_groups_that_have_been_idle_for_a_week(int idle, int evicted)
     {
+        _shard.Advance(Hour / 2); // No group is just a week old in the round.
         for (int i = 0; i < idle + 8; i++)
         {
             _shard.Commit($"{i}", "orders", 0, 5);
             _shard.Advance(Hour);
         }
-        _shard.Advance((7 * Day) - (10 * Hour));
+        _shard.Advance((7 * Day) - (9 * Hour));
         _shard.IsMemoryUsedUp = true;
 
         _shard.Advance(Hour);
@@ -120,6 +123,20 @@ public sealed class IdleOffsetTests
         Assert.Equal(
             Enumerable.Range(0, evicted).Select(static i => $"{i}"),
             _shard.Notes.Where(static note => note.Kind == NoteKind.OffsetsEvicted).Select(static note => note.Group));
+    }
+
+    [Theory]
+    [InlineData(0, -1)]
+    [InlineData(1, 5)]
+    public void A_group_must_make_room_from_the_moment_at_which_it_has_been_idle_for_a_week(long missingMs, long offset)
+    {
+        _shard.Advance(missingMs);
+        _shard.Commit("g", "orders", 0, 5);
+        _shard.IsMemoryUsedUp = true;
+
+        _shard.Advance((7 * Day) - missingMs);
+
+        Assert.Equal(offset, _shard.Fetch("g", "orders", 0));
     }
 
     [Fact]

@@ -165,14 +165,35 @@ public sealed class ScheduleStateTests
     public void A_scan_finds_a_copy_by_the_offset_of_its_original()
     {
         var scan = new ScheduleScan([], id: null);
-        byte[] mark = new byte[CopyMark.Size];
-        new CopyMark(Origin: 7, PreviousLocation: 8, NowMs).Write(mark);
-        using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = 9 });
-        builder.Append(NowMs, null, [], [new RecordHeader("sluice-schedule-copy", mark)]);
+        byte[] copy = Copy(new CopyMark(Origin: 7, PreviousLocation: 8, NowMs), offset: 9);
 
-        for (RecordReader record = Open(builder.Build(), out _); record.Read();) scan.Check(in record);
+        for (RecordReader record = Open(copy, out _); record.Read();) scan.Check(in record);
 
         Assert.Equal([7], scan.Origins);
+    }
+
+    [Fact]
+    public void The_copies_of_cancelled_records_are_stale_up_to_the_last_rank_that_is_kept()
+    {
+        for (int i = 0; i < 3; i++) Apply(At(NowMs));
+        _state.KeepFirst(2);
+
+        for (int origin = 0; origin < 3; origin++)
+        {
+            Apply($"sluice-schedule-cancel-offset={origin}");
+            Apply(Copy(new CopyMark(origin, PreviousLocation: origin, NowMs), _state.RecordsEnd));
+        }
+
+        Assert.Equal([0, 1], _state.StaleCopies);
+    }
+
+    private static byte[] Copy(CopyMark mark, long offset)
+    {
+        byte[] value = new byte[CopyMark.Size];
+        mark.Write(value);
+        using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = offset });
+        builder.Append(NowMs, null, [], [new RecordHeader("sluice-schedule-copy", value)]);
+        return builder.Build();
     }
 
     private void Waste(int bytes)
