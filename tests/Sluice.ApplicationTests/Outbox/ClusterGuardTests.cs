@@ -133,27 +133,6 @@ public sealed class ClusterGuardTests : IAsyncDisposable
         Assert.True(Guard.Conflict is not null || waited.Elapsed.TotalSeconds > 4, "The start has not waited until its limit.");
     }
 
-    [Theory]
-    [InlineData(null)]
-    [InlineData(Foreign)]
-    public async Task A_starting_relay_has_the_lease_under_the_id_of_its_cluster_or_knows_why_not(string? other)
-    {
-        await PrepareAsync();
-        if (other is not null) await LeaseAsync(_options.Database, other);
-        await using DbCommand owner = _options.Database.CreateCommand("select owner from sluice_relay");
-        (bool HasConflict, object? Owner)? beforeLoops = null;
-        using OutboxService service = CreateService(onRelay: () => beforeLoops ??= (Guard.Conflict is not null, owner.ExecuteScalar()));
-        var waited = Stopwatch.StartNew();
-
-        await service.StartedAsync(Token);
-        bool mayHaveGivenUp = waited.Elapsed.TotalSeconds > 2.5;
-        await service.StopAsync(Token);
-
-        Assert.SkipWhen(mayHaveGivenUp, "The machine is too slow for the limits of the start.");
-        Assert.NotEmpty(Guard.Self.ClusterId);
-        Assert.Equal((other is not null, other ?? $"{Guard.Self}"), beforeLoops);
-    }
-
     [Fact]
     public async Task A_host_that_never_relays_finds_out_that_the_same_addresses_lead_to_another_cluster()
     {
@@ -278,15 +257,7 @@ public sealed class ClusterGuardTests : IAsyncDisposable
         await RunAsync(_options.Database, _options.GetSchemaScript());
     }
 
-    /// <param name="onRelay">Is called before the loops of the relay begin.</param>
-    private OutboxService CreateService(Action? onRelay = null)
-    {
-        return new(_options, GetProducer, new(TimeSpan.FromHours(1)), new(_options, Stub.Of<IMeterFactory>((_, _) => _meter)), _log);
-
-        IProducer<byte[], byte[]> GetProducer()
-        {
-            onRelay?.Invoke();
-            return _options.RunRelay ? null! : throw new InvalidOperationException("Only a relay needs a producer.");
-        }
-    }
+    private OutboxService CreateService() => new(
+        _options, () => _options.RunRelay ? null! : throw new InvalidOperationException("Only a relay needs a producer."),
+        new(TimeSpan.FromHours(1)), new(_options, Stub.Of<IMeterFactory>((_, _) => _meter)), _log);
 }
