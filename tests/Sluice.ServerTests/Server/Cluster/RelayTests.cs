@@ -66,6 +66,24 @@ public sealed class RelayTests : RelayCluster
     }
 
     [Fact]
+    public void A_batch_that_is_larger_than_a_piece_and_has_left_the_page_cache_goes_through_the_store()
+    {
+        Start();
+        Assert.Equal(ErrorCode.None, Client.AlterTopic("t", ("max.message.bytes", "2000000")));
+        byte[] batch = Batches.Of(new string('x', 1 << 20));
+        Hang(1, "relay");
+        Append(batch: batch);
+        RunFor(50);
+        Node(1).Disk.SyncAll();
+        Node(1).Disk.DropCaches();
+
+        Node(1).Process!.Held = null;
+
+        AssertEqualReplicas();
+        Assert.Equal((0, 1), (DirectBytes, Counters(1)[RelayCall.Put]));
+    }
+
+    [Fact]
     public void More_than_an_object_holds_goes_into_several()
     {
         Start();

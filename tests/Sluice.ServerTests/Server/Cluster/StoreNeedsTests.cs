@@ -107,6 +107,7 @@ public sealed class StoreNeedsTests : IDisposable
     [InlineData(2, 20, 39, true)]
     [InlineData(2, 19, 39, false)]
     [InlineData(3, 20, 39, false)]
+    [InlineData(1, 31, 40, true)]
     [InlineData(3, 20, 40, true)]
     public void The_mark_of_a_companion_goes_when_its_author_has_stopped_and_newer_metadata_replaces_it(
         int brokerId, long epoch, long offset, bool stays)
@@ -198,6 +199,21 @@ public sealed class StoreNeedsTests : IDisposable
 
         _store.Faults = static (method, _) => method == nameof(MemoryStore.Delete) ? StoreFault.Refused : StoreFault.None;
         Look();
+    }
+
+    [Fact]
+    public void The_own_mark_disputes_only_the_last_hundred_runs_of_other_clusters()
+    {
+        Uuid[] runs = [.. Enumerable.Range(100, 101).Select(static i => IdOf(i))];
+        foreach (Uuid run in runs)
+        {
+            var mark = new NeedsMark(2, 20, 35, 1, SeenBroker: 1, SeenEpoch: 35, run);
+            _marks.Write($"{mark}", Content(Topic).Write());
+            Look();
+            _marks.Delete($"{mark}");
+        }
+
+        Assert.Equal(runs[1..], ReadOwn().Disputed);
     }
 
     public void Dispose() => _store.Dispose();

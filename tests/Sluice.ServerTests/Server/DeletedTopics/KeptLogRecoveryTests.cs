@@ -69,6 +69,19 @@ public sealed class KeptLogRecoveryTests
     }
 
     [Fact]
+    public void An_empty_log_that_is_found_at_the_start_is_sealed_as_intact()
+    {
+        _cluster.Stop(_follower);
+        int epoch = _cluster.State().LeaderEpoch;
+        _client.DeleteTopic(Topic);
+
+        _cluster.Start(_follower);
+        _cluster.WaitFor(() => KeptLogFile.Read(_follower.Disk, _keptFolder) is { IsSealed: true });
+
+        Assert.Equal(epoch, KeptLogFile.Read(_follower.Disk, _keptFolder)!.IntactInEpoch);
+    }
+
+    [Fact]
     public void A_segment_that_is_found_missing_when_the_log_is_sealed_is_repaired_after_a_restore_without_a_restart()
     {
         WriteTwoSegments();

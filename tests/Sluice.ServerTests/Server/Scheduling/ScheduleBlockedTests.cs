@@ -57,6 +57,26 @@ public sealed class ScheduleBlockedTests
         Assert.Null(FindCause());
     }
 
+    [Fact]
+    public void Only_the_leader_reports_a_pause_also_in_a_later_epoch()
+    {
+        Schedule(delayMs: 60_000);
+        Assert.Equal(ErrorCode.None, Leader.Connect().AlterTopic("later", (ScheduleSettings.Target, null)));
+        Pass(2_000);
+        Assert.Equal([1], FindReporters());
+
+        Leader.BeginStop();
+        Assert.True(_cluster.RunUntil(() => Leader.HasStopped));
+        Leader.Kill();
+        Pass(2_000);
+
+        Assert.Equal([3], FindReporters());
+
+        IEnumerable<int> FindReporters() => _cluster.Members
+            .Where(static one => one.Broker?.Parts.Schedules.FindProblems().Any(static found => found.Kind == "schedule-paused") == true)
+            .Select(static one => one.Id);
+    }
+
     private void Pass(long milliseconds) => _cluster.RunUntil(static () => false, milliseconds);
 
     private string? FindCause() =>

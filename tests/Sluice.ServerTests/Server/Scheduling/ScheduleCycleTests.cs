@@ -61,6 +61,21 @@ public sealed class ScheduleCycleTests
     }
 
     [Fact]
+    public void Copies_do_not_wait_for_the_next_attempt_to_find_the_target()
+    {
+        for (int i = 0; i < 3; i++) _broker.Produce(("k", new string('x', 70_000), _broker.In(3_600_000))); // too large to share a batch
+        AddWaste();
+        _broker.Client.DeleteTopic("due");
+        long copyOffset = _broker.Log.LogEndOffset;
+        Node.Skip(58_000);
+        Node.RunUntil(() => _broker.Log.LogEndOffset > copyOffset);
+
+        Node.RunFor(100);
+
+        Assert.Equal(copyOffset + 3, _broker.Log.LogEndOffset);
+    }
+
+    [Fact]
     public void A_scheduler_with_an_empty_log_sleeps_while_the_metadata_stands_still()
     {
         Node.Scheduler.Held = static lane => lane == "metadata";

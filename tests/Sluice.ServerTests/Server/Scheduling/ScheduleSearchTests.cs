@@ -44,6 +44,7 @@ public sealed class ScheduleSearchTests
         _broker.Node.RunFor(70_000);
         DescribeProducersResponseScheduled copied = _broker.List(ByKey("ann")).Scheduled;
         Assert.Equal((0, true), (Assert.Single(copied.Records).Offset, copied.HasEncodedKeys));
+        Assert.False(_broker.List(ByKey("ann", limit: 1)).Scheduled.HasMore);
 
         _broker.Node.RunUntil(() => _broker.Log.LogStartOffset > 0);
 
@@ -237,6 +238,74 @@ public sealed class ScheduleSearchTests
             ["second", "", "second"],
             ((long[])[-1, 0, 1]).Select(offset => string.Concat(
                 Values(_broker.List(new() { Limit = 9, Key = [(byte)'k'], Id = [(byte)'b'], Offset = offset }).Scheduled))));
+    }
+
+    [Fact]
+    public void A_listing_without_a_search_reads_only_the_batches_of_its_page()
+    {
+        _broker.ProduceLongLog();
+        _broker.Node.RunFor(100);
+        long readBefore = _broker.Node.Meter!.ReadBytes;
+
+        Assert.Single(_broker.List(new() { Limit = 1 }).Scheduled.Records);
+
+        Assert.InRange(_broker.Node.Meter.ReadBytes - readBefore, _broker.Log.SizeBytes / 2, _broker.Log.SizeBytes * 3 / 4);
+    }
+
+    [Fact]
+    public void An_empty_page_says_that_more_follows_only_if_its_limit_has_left_out_a_record()
+    {
+        Assert.Equal((0, false), Describe(new() { Limit = 0 }));
+
+        _broker.Produce(("k", "v", _broker.In(HourMs)));
+
+        Assert.Equal([(0, true), (0, false)], [Describe(new() { Limit = 0 }), Describe(ByKey("other"))]);
+
+        (int, bool) Describe(DescribeProducersRequestScheduled query)
+        {
+            DescribeProducersResponsePartition result = _broker.List(query);
+            Assert.Equal(0, result.ErrorCode);
+            return (result.Scheduled.Records.Count, result.Scheduled.HasMore);
+        }
+    }
+
+    [Fact]
+    public void One_record_is_listed_even_if_the_response_has_no_room_for_the_partition()
+    {
+        _broker.Produce(("k", "first", _broker.In(HourMs)), ("k", "second", _broker.In(HourMs)));
+        var result = new DescribeProducersResponsePartition();
+        bool isDone = false;
+
+        _broker.Node.Node!.Parts.Schedules.List(
+            _broker.Node.Node.View.Topics.Find("later")![0]!,
+            new ScheduleListing(new() { Limit = 9 }, result, maxBytes: 0, static () => false, () => isDone = true));
+        _broker.Node.RunUntil(() => isDone);
+
+        Assert.Equal(("first", true), (Assert.Single(Values(result.Scheduled)), result.Scheduled.HasMore));
+    }
+
+    /// <summary>A search for one record remembers two. An empty page would claim that nothing else matches.</summary>
+    [Theory]
+    [InlineData("a", "b", ErrorCode.None)]
+    [InlineData("ab", "", ErrorCode.CoordinatorLoadInProgress)]
+    public void A_search_whose_first_matches_are_cancelled_meanwhile_passes_over_no_other(string cancelled, string listed, ErrorCode error)
+    {
+        _broker.Produce("abc".Select((id, i) => ((string?)"k", $"{id}", _broker.In((i + 1) * HourMs, $"{id}"))));
+        _broker.ProduceLongLog();
+        _broker.Hold("pool-");
+        Func<DescribeProducersResponsePartition> listing = _broker.BeginList(ByKey("k", limit: 1));
+        _broker.Hold("scheduler");
+        _broker.Node.RunFor(100); // the pool searches the first part of the log
+
+        _broker.Hold("pool-");
+        _broker.Produce(cancelled.Select(static id => ((string?)"k", "", $"sluice-schedule-cancel={id}")));
+        _broker.Node.RunUntilIdle();
+        _broker.Hold(null);
+
+        DescribeProducersResponsePartition result = listing();
+        Assert.Equal(
+            (error, listed, error == ErrorCode.None),
+            ((ErrorCode)result.ErrorCode, string.Concat(Values(result.Scheduled)), result.Scheduled.HasMore));
     }
 
     private static DescribeProducersRequestScheduled ByKey(string key, int limit = 100) =>

@@ -1,4 +1,5 @@
 using Sluice.Coordination.Scheduling;
+using Sluice.Protocol.Compression;
 using Sluice.Protocol.Records;
 using Sluice.Server.Scheduling;
 using Sluice.Storage.Logs;
@@ -29,8 +30,26 @@ public sealed class ScheduleTargetTests
         }
     }
 
+    /// <summary>Compression can make a batch larger. The larger record is within three quarters only without its due time.</summary>
+    [Theory]
+    [InlineData(600, true)]
+    [InlineData(630, false)]
+    public void A_delivery_is_compressed_only_if_it_leaves_a_quarter_of_the_size_limit_free(int valueBytes, bool isCompressed)
+    {
+        var broker = new SchedulingNode();
+        broker.Client.AlterTopic("due", ("max.message.bytes", "1000"));
+        var settings = new RecordBatchSettings { Codec = CompressionType.Lz4 };
+
+        broker.Client.Produce("later", 0, ScheduleRecords.Batch("k", new string('x', valueBytes), broker.In(0), settings));
+        broker.Node.RunFor(100);
+
+        RecordBatchHeader delivered = Assert.Single(Batches.Headers(broker.Client.Fetch("due", 0, 0).Records));
+        Assert.Equal(isCompressed ? CompressionType.Lz4 : CompressionType.None, delivered.Codec);
+    }
+
     [Theory]
     [InlineData(1_000, 90_000, true)]
+    [InlineData(90_000, 90_000, false)]
     [InlineData(90_000, 1_000, false)]
     public void A_late_record_gets_the_time_of_its_delivery_if_the_target_would_refuse_its_due_time(
         int beforeMaxMs, int afterMaxMs, bool isRestamped)

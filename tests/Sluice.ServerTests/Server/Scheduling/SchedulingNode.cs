@@ -41,6 +41,16 @@ internal sealed class SchedulingNode
     public void Produce(params IEnumerable<(string? Key, string Value, string Headers)> records) =>
         Assert.Equal(ErrorCode.None, TryProduce(records));
 
+    /// <summary>Adds two batches that are due in an hour, and too large to be read in one go.</summary>
+    public void ProduceLongLog()
+    {
+        for (int i = 0; i < 2; i++) Produce(("long", new string('x', 300_000), In(3_600_000)));
+    }
+
+    /// <summary>Lets only the lanes with a prefix wait, or none.</summary>
+    public void Hold(string? prefix) =>
+        Node.Scheduler.Held = prefix is null ? null : lane => lane.StartsWith(prefix, StringComparison.Ordinal);
+
     public void SetTarget(string? target) => Assert.Equal(ErrorCode.None, Client.AlterTopic("later", (ScheduleSettings.Target, target)));
 
     public List<string> Delivered() => Client.ReadAll("due").ConvertAll(static record => record.Value);
@@ -57,6 +67,15 @@ internal sealed class SchedulingNode
 
     public DescribeProducersResponsePartition List(DescribeProducersRequestScheduled query) =>
         Client.Call<DescribeProducersResponse>(ApiKey.DescribeProducers, 0, Ask(query)).Topics[0].Partitions[0];
+
+    /// <summary>Lets a listing get as far as it can, and returns the function that waits for its result.</summary>
+    public Func<DescribeProducersResponsePartition> BeginList(DescribeProducersRequestScheduled query)
+    {
+        SteppedClient client = Node.Connect();
+        client.Send(ApiKey.DescribeProducers, 0, Ask(query));
+        Node.RunUntilIdle();
+        return () => client.Receive<DescribeProducersResponse>(ApiKey.DescribeProducers, 0).Topics[0].Partitions[0];
+    }
 
     public static DescribeProducersRequest Ask(DescribeProducersRequestScheduled query)
     {
