@@ -36,6 +36,8 @@ public sealed class SendingGuardTests : IAsyncLifetime
         string warning = Assert.Single(refusal.ListWarnings());
         Assert.Equal($"Its key is in partition {1 - UsualPlace} of the topic, and would now be in partition {UsualPlace} too.", warning);
         Assert.Single(await _console.Cluster.Topic("prices").ReadAsync<string>());
+        var placed = new { draft.key, draft.value, partition = UsualPlace };
+        Assert.Empty((await _console.SendAsync("POST", "topics/prices/messages?preview=true", placed)).ListWarnings());
         Assert.Equal(200, (await _console.TryAsync(Decide("POST", "topics/prices/messages", draft, warning))).Status);
     }
 

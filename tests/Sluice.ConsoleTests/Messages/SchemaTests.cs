@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Sluice.Testing;
 using Sluice.WebConsole;
@@ -122,6 +123,20 @@ public sealed class SchemaTests : IAsyncDisposable
         JsonNode preview = await _console.SendAsync("POST", "topics/t/messages?preview=true", draft);
 
         Assert.Contains("value", (string?)Assert.Single(preview["warnings"]!.AsArray()));
+    }
+
+    [Fact]
+    public async Task A_pending_record_is_shown_by_its_schema()
+    {
+        await StartAsync(cluster => cluster.Topic("t").ScheduleTopic("later", "t"));
+        await _console.SendAsync("POST", "schemas?subject=t-value", Cup);
+        object[] headers = [new { key = "sluice-deliver-at", value = new { text = "2999-01-01T00:00:00Z" } }];
+        await _console.SendAsync("POST", "topics/later/messages", new { value = BySchema("""{"size":2}"""), headers });
+
+        JsonNode page = await _console.WaitForAsync("topics/later/scheduled", static page => (int)page["pending"]! == 1);
+
+        Message message = page["items"]![0]!["message"].Deserialize(MessagesJson.Default.Message)!;
+        Assert.Equal(("""{"size":2}""", 0), (message.DecodedValue.ReadText(), message.HeaderCount));
     }
 
     public async ValueTask DisposeAsync()

@@ -54,6 +54,22 @@ public sealed class SilentLeaderTests
         Assert.Equal(led, ListPartitions(await console.GetAsync($"{Messages}?cursor={page["cursor"]}")));
     }
 
+    [Fact]
+    public async Task A_tail_names_the_leader_for_which_it_waits()
+    {
+        var clock = new StillClock();
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("t"), options => options.Time = clock);
+        FaultGate gate = console.Cluster.Faults.On(ApiKey.ListOffsets).Times(int.MaxValue).Hold();
+        using TestSocket tail = await console.SubscribeAsync("tail", new { topic = "t" });
+
+        await gate.Entered;
+        clock.Now += ConsoleLimits.SilenceTime;
+        clock.FireTimers();
+
+        Assert.StartsWith("The tail is waiting. SLU4011 Broker 1 has not responded.", Assert.Single((await tail.ReadPageAsync()).Notes));
+        gate.Release();
+    }
+
     private static async Task<TestConsole> StartAsync(TimeProvider time)
     {
         TestConsole console =

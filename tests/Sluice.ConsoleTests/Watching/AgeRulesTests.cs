@@ -27,6 +27,7 @@ public sealed class AgeRulesTests
     }
 
     /// <summary>A digit is a record with that timestamp, - one without, and m a marker. A batch with ! can't be opened.</summary>
+    /// <remarks>A batch with + claims one record more than it has.</remarks>
     [Theory]
     [InlineData("1536", 1, 9, "1: 3")]
     [InlineData("1536", 3, 9, "3: 6")]
@@ -36,6 +37,7 @@ public sealed class AgeRulesTests
     [InlineData("", 0, 9, "0: missed")]
     [InlineData("-- 5", 0, 9, "0: missed")]
     [InlineData("!153", 0, 9, "0: about 5")]
+    [InlineData("+153", 0, 9, "0: about 5")]
     public void The_next_batch_with_records_tells_the_earliest_time_that_waits(string batches, long first, long end, string expected)
     {
         List<byte> bytes = [];
@@ -43,9 +45,10 @@ public sealed class AgeRulesTests
         foreach (string text in batches.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = offset, IsControl = text == "m" });
-            foreach (char one in text.TrimStart('!')) builder.Append(one == '-' ? -1 : one - '0', null, [1]);
+            foreach (char one in text.TrimStart('!', '+')) builder.Append(one == '-' ? -1 : one - '0', null, [1]);
             byte[] batch = builder.Build();
             if (text[0] == '!') batch[22] |= (byte)CompressionType.Gzip; // The records aren't compressed.
+            if (text[0] == '+') batch[60]++;
             bytes.AddRange(batch);
             offset += builder.RecordCount;
         }

@@ -46,6 +46,21 @@ public sealed class ClusterWatchTests
     }
 
     [Fact]
+    public async Task The_health_asks_the_controllers_through_their_own_client_and_no_leader_for_offsets()
+    {
+        await using DirectCalls calls = await DirectCalls.StartAsync();
+        ClientConfig config = calls.Cluster.CreateClientConfig();
+        config.ClientId = "controllers";
+        await using var controllers = new KafkaClient(config, calls.Cluster.CreateClientOptions());
+        FaultGate gate = calls.Cluster.Faults.On(ApiKey.DescribeQuorum).FromClient("controllers").Hold();
+        gate.Release();
+
+        Assert.NotNull(await new Reading(calls.User.Kafka.Admin, new StillClock(), Token).ReadHealthAsync(controllers.Admin));
+
+        Assert.Equal((true, 0), (gate.Entered.IsCompleted, calls.Cluster.Faults.Count(ApiKey.ListOffsets)));
+    }
+
+    [Fact]
     public async Task A_series_of_changes_ends_the_routine_pause_but_not_the_necessary_one()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders", 50), Token);

@@ -151,6 +151,21 @@ public sealed class TopicsAndGroupsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_preview_of_an_undo_says_that_a_member_is_in_the_way()
+    {
+        await _console.SendAsync("POST", $"group/reset?{Name}", await _console.GetAsync($"group/reset?{Name}&to=start"));
+        await using var member = _console.Kafka.CreateConsumer<string, string>(new() { GroupId = Group, EnableAutoCommit = false });
+        member.Subscribe("orders");
+        await using var records = member.ConsumeAsync(Token).GetAsyncEnumerator(Token);
+        await records.MoveNextAsync();
+
+        JsonNode undo = await _console.WaitForAsync($"group/undo?{Name}", static _ => true);
+
+        Assert.NotNull(undo["obstacle"]);
+        Assert.Equal((string?)(await _console.GetAsync($"group/reset?{Name}&to=end"))["obstacle"], (string?)undo["obstacle"]);
+    }
+
+    [Fact]
     public async Task A_group_with_a_member_shows_it_and_cannot_be_reset()
     {
         await using var records = _console.Kafka.ConsumeAsync<string>("orders", Group, cancellationToken: Token).GetAsyncEnumerator(Token);
