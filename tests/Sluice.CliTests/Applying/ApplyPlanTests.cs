@@ -150,6 +150,18 @@ public sealed class ApplyPlanTests
     }
 
     [Theory]
+    [InlineData(4, "sluice.schedule.delay.ms: 5", "retention.ms | partitions | sluice.schedule.delay.ms")]
+    [InlineData(4, "sluice.schedule.target: ''", "retention.ms | partitions | sluice.schedule.target")]
+    [InlineData(3, "sluice.schedule.target: ''", "retention.ms sluice.schedule.target")]
+    public void A_topic_grows_before_it_becomes_a_paused_schedule_topic(int partitions, string setting, string steps)
+    {
+        Plan plan = Make("topics: {orders: {partitions: " + partitions + ", settings: {retention.ms: 2d, " + setting + "}}}");
+
+        IEnumerable<string> properties = PlanOrder.Split(plan.Changes).Select(step => string.Join(' ', step.Select(one => one.Property)));
+        Assert.Equal(steps, string.Join(" | ", properties));
+    }
+
+    [Theory]
     [InlineData("topics: {orders: {settings: {retention.ms: 1h}}}", true)]
     [InlineData("topics: {orders: {settings: {retention.ms: 1d}}}", false)]
     [InlineData("settings: {log.retention.ms: 1h}", true)]

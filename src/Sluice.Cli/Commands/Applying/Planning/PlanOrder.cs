@@ -40,11 +40,13 @@ internal static class PlanOrder
     {
         bool shortensDefault = changes.Any(static change => change is Change.SetSetting { Target.Name: "", Risk: not null });
         bool addsReplicas = changes.OfType<Change.SetReplicas>().Any(static change => change.Factor > change.Topic.Factors[0]);
+        HashSet<string> growing = [.. changes.OfType<Change.AddPartitions>().Select(static change => change.Name)];
         return changes.GroupBy(FindStep).OrderBy(static step => step.Key).Select(static step => step.ToArray());
 
         Step FindStep(Change change) => change switch
         {
             Change.SetSetting when FindScheduleTarget(change) is not null => Step.ScheduleTargets,
+            Change.SetSetting when MarksScheduleTopic(change) && growing.Contains(change.Name) => Step.ScheduleTargets,
             Change.CreateTopic when FindScheduleTarget(change) is not null => Step.NewScheduleTopics,
             Change.SetSetting { Property: Minimum } when addsReplicas && !Lowers(change) => Step.HigherMinimums,
             Change.SetSetting setting when setting.Target == ConfigTarget.AllBrokers => Step.ClusterSettings,
@@ -79,6 +81,9 @@ internal static class PlanOrder
             ?? present?.Layers.FirstOrDefault(static layer => layer.Origin != ConfigOrigin.Topic)?.Value;
         return int.TryParse(own ?? inherited, out int minimum) ? minimum : 1;
     }
+
+    /// <summary>Even without a target, these settings make a paused schedule topic, which can't get more partitions.</summary>
+    private static bool MarksScheduleTopic(Change change) => change.Property is ScheduleSettings.Delay or ScheduleSettings.Target;
 
     private static bool Lowers(Change change) =>
         int.TryParse(change.Before, out int before) && int.TryParse(change.After, out int after) && after < before;
