@@ -125,7 +125,7 @@ restore:
   url: ""
   claimName: ""
   storeSecretName: ""
-  # Sets retention.ms=-1 for all topics. Otherwise, records that have expired since the backup are soon deleted.
+  # Sets retention.ms=-1 for all topics. Otherwise, the restore is refused if retention would delete restored records at once.
   keepOldRecords: false
 
 # A Service for each broker, for clients outside of Kubernetes.
