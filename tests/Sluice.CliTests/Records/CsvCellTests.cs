@@ -34,6 +34,18 @@ public sealed class CsvCellTests
         Assert.Equal(cells, Cut(new CsvCutter { Separator = (byte?)separator, HasEscapes = true }, text));
 
     [Theory]
+    [InlineData("a,'b", false), InlineData("a,'b\nc", false), InlineData("a,'b''\n", false), InlineData("a,'b/'\n", true)]
+    public void A_row_whose_quote_is_open_waits_for_the_rest_of_the_file(string beginning, bool hasEscapes)
+    {
+        var cutter = new CsvCutter { Separator = (byte)',', HasEscapes = hasEscapes };
+        int skipped = 0;
+
+        Assert.False(cutter.TryCut(Encode(beginning), isFinal: false, ref skipped, out _));
+        Assert.True(cutter.TryCut(Encode($"{beginning}'\nnext"), isFinal: false, ref skipped, out int length));
+        Assert.Equal((0, beginning.Length + 1), (skipped, length));
+    }
+
+    [Theory]
     [InlineData(',', null, "'a/'b'", true), InlineData(',', null, "'/'b'", true), InlineData('\t', null, "'a", true)]
     [InlineData(',', null, "'a'b'", false), InlineData('\t', false, "'a", false)]
     public void A_wrong_quote_suggests_escapes_only_where_a_database_could_have_written_it(

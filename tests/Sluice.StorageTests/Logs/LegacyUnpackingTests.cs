@@ -54,6 +54,7 @@ public sealed class LegacyUnpackingTests
     [InlineData("Lz4", 20, 1)]
     [InlineData("Gzip", 20, 1)]
     [InlineData("Snappy", 20, 1)]
+    [InlineData("Zstd", 20, 1)] // this codec would take a missing value for one without messages
     public void A_value_that_is_too_short_or_cut_off_is_malformed(string codec, int valueBytes, int missingBytes)
     {
         using var scratch = new BoundedBuffer(1000);

@@ -218,5 +218,19 @@ public sealed class MissingFilesAtStartTests
         "1 1 0",
         Start(steps, "0t1 1a1|2t1 3a1|4", static log => string.Join(' ', log.Segments.Select(static one => one.Aborted.Entries.Count))));
 
+    [Theory]
+    [InlineData("crashed 4, delete 4.log")]
+    [InlineData("killed 4, only, delete 4.log")]
+    public void The_aborted_transactions_of_a_lost_unflushed_end_are_erased_because_its_offsets_are_used_again(string steps)
+    {
+        using var stopped = new StoppedLog(steps, "0 1|2 3|4t1 5a1");
+        Assert.NotEmpty(stopped.Read("4.txnindex"));
+
+        using var started = new StartedLog(stopped);
+
+        Assert.Equal(4, started.Log.LogEndOffset);
+        Assert.Empty(stopped.Read("4.txnindex"));
+    }
+
     private static string Indexes(StartedLog log) => $"{log.Files(".index")}|{log.Files(".timeindex")}|{log.Files(".txnindex")}";
 }

@@ -73,6 +73,20 @@ public sealed class ScheduleAdmissionTests
         Assert.Contains("after the year 9999", _client.Produce("later", 0, old).ErrorMessage, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(Later)]
+    [InlineData(Cancel)]
+    public void An_accepted_batch_is_stored_with_the_codec_of_the_schedule_topic(string headers)
+    {
+        Start();
+        _client.AlterTopic("later", ("compression.type", "gzip"));
+
+        Assert.Equal(ErrorCode.None, Produce("k", "v", headers));
+
+        Assert.True(RecordBatchHeader.TryRead(_client.Fetch("later", 0, 0).Records, out RecordBatchHeader stored));
+        Assert.Equal(CompressionType.Gzip, stored.Codec);
+    }
+
     [Fact]
     public void Records_but_not_cancellations_must_have_the_size_and_the_key_that_the_target_demands()
     {
