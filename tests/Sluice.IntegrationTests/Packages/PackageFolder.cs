@@ -17,7 +17,7 @@ public sealed class PackageFolder : IDisposable
     {
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
         ProgramResult result = SluiceProgram.RunAs(
-            "dotnet", LeaveNoNodes, "pack", Path.Combine(FindRepository(), "Sluice.slnx"), "--no-build", "-c", configuration,
+            "dotnet", LeaveNoNodes, "pack", Path.Combine(FindRepository(), "src/packages/Packages.slnf"), "--no-build", "-c", configuration,
             $"-p:PackageVersion={Version}", $"-p:PackageOutputPath={_directory.Path}");
         if (result.ExitCode == 0) return;
         _directory.Dispose();

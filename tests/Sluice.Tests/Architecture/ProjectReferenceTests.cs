@@ -47,6 +47,19 @@ public sealed class ProjectReferenceTests
     }
 
     [Fact]
+    public void The_filter_that_is_packed_lists_every_library_and_nothing_else()
+    {
+        IEnumerable<string> libraries = Repository.Files.Where(static file =>
+            file.EndsWith(".csproj", StringComparison.Ordinal) && file != "src/Sluice.Cli/Sluice.Cli.csproj"
+            && File.Exists(Path.Combine(Path.GetDirectoryName(Repository.PathOf(file))!, "PACKAGE.md")));
+        JsonNode filter = JsonNode.Parse(File.ReadAllText(Repository.PathOf("src/packages/Packages.slnf")))!;
+
+        Assert.Equal(
+            libraries.Select(static path => path.Replace('/', '\\')).Order(StringComparer.Ordinal),
+            filter["solution"]!["projects"]!.AsArray().GetValues<string>());
+    }
+
+    [Fact]
     public void One_list_says_who_sees_internals() => Tidy.NoneOf(
         "InternalsVisibleTo outside Directory.Build.props",
         Repository.Files.Where(f => f.StartsWith("src/", StringComparison.Ordinal)
