@@ -22,6 +22,9 @@ internal sealed class MirroredTopic(string name, MirrorReport report)
     /// <summary>The replication factor with which the mirror creates the topic.</summary>
     public short? PlannedReplicas { get; set; }
 
+    /// <summary>The partition count to which the target has last agreed to grow the copy.</summary>
+    public int AcceptedPartitions { get; set; }
+
     /// <summary>Changes of which the target has accepted none. They are not offered again in every round.</summary>
     public string? FruitlessOffer { get; set; }
 

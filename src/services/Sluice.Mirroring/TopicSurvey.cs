@@ -127,9 +127,18 @@ internal sealed class TopicSurvey(MirrorContext context)
                 $"{topic.Name} has more partitions on the target, so producers will put keys into other ones there.", topic.Name);
         }
         if (count >= topic.Logs.Length) return;
+
+        // A broker may still describe the old count. The controller then refuses the repeated request with the same error code.
+        bool wasAccepted = topic.AcceptedPartitions == topic.Logs.Length;
         try
         {
             await context.Target.Admin.CreatePartitionsAsync(topic.Name, topic.Logs.Length, validateOnly: _isDryRun);
+            topic.AcceptedPartitions = topic.Logs.Length;
+        }
+        catch (KafkaException e) when (e.Error.Code == ErrorCode.InvalidPartitions && topic.IsSchedule && !wasAccepted)
+        {
+            topic.Stop($"Its partitions differ: {topic.Logs.Length} on the source and {count} on the target, where the copy is a schedule "
+                + "topic and can't grow.\nDelete the topic on the target, and start the mirror again.");
         }
         catch (KafkaException e) when (_isDryRun && !e.IsRetriable)
         {

@@ -70,6 +70,21 @@ public sealed class MirroredScheduleTests : MirrorPair
         Assert.Equal("0", await GetAsync(New, Schedule, "sluice.schedule.delay.ms"));
     }
 
+    [Fact]
+    public async Task A_copy_that_is_a_schedule_topic_already_and_lacks_partitions_is_stopped_with_advice()
+    {
+        await Admin(Old).CreateTopicAsync(Schedule, 2, cancellationToken: Token);
+        await Admin(Old).CreateTopicAsync("wide", 2, cancellationToken: Token);
+        await Old.SetTargetAsync("wide");
+        await Admin(New).CreateTopicAsync(Schedule, 1, cancellationToken: Token);
+        await Admin(New).AlterConfigAsync(ConfigTarget.Topic(Schedule), [ConfigChange.Set("sluice.schedule.delay.ms", "0")], false, Token);
+
+        ProgramResult result = Mirror(Old, New, "", ExitCode.PartlyDone);
+
+        Assert.Contains("2 on the source and 1 on the target", result.Error, StringComparison.Ordinal);
+        Assert.Contains("Delete the topic on the target", result.Error, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(true), InlineData(false)]
     public async Task A_schedule_topic_is_not_copied_to_other_offsets(bool isApache)
