@@ -33,7 +33,7 @@ internal sealed class ClusterHealth : FriendlyCommand
         Add(_timeout);
         Remarks = "The exit code is 0 if the cluster is healthy, 1 if it is not, and 5 if it cannot be reached.\n"
             + "Warnings leave it healthy: a drained node, a certificate that expires soon, or a node or rack whose loss it would not\n"
-            + "survive. The verdict comes within 10 seconds.";
+            + "survive. With up to 40 brokers, the verdict comes within 10 seconds.";
         Examples =
         [
             new("Check the cluster", "sluice cluster health"),
@@ -48,7 +48,6 @@ internal sealed class ClusterHealth : FriendlyCommand
         if (run.Get(_watch) || run.Get(_untilHealthy)) return await WatchAsync(run, timeout);
         HealthReport report = await HealthCheck.RunAsync(run.ChooseCluster() with { Waits = null }, run.Terminal, CancellationToken.None);
         run.Print(ToTable(report, run));
-        if (report.Unchecked is { } gap) run.Warn(gap);
         return report.IsHealthy ? ExitCode.Ok : ExitCode.Failed;
     }
 
