@@ -109,6 +109,31 @@ public sealed class ForeignFileTests(SchemaCluster sluice) : IClassFixture<Schem
         Assert.Equal("{\"id\":1,\"x\":\"\"}\n{\"id\":2,\"x\":null}\n", sluice.Run($"consume {topic} --decode").Out);
     }
 
+    [Theory]
+    [InlineData("""["string","null"],"default":"none" """, "null")]
+    [InlineData("""["int","null"],"default":5""", "null")]
+    [InlineData(""" "int","default":5""", "5")]
+    public async Task An_empty_cell_that_is_named_as_null_gets_the_default_only_if_its_field_takes_no_null(string type, string expected)
+    {
+        string topic = await CreateTopicWithFieldAsync(type);
+
+        sluice.Run(["topic", "import", topic, "--format", "csv", "--encode", "--null", ""], "id,x\n1,\n");
+
+        Assert.Equal($"{{\"id\":1,\"x\":{expected}}}\n", sluice.Run($"consume {topic} --decode").Out);
+    }
+
+    [Fact]
+    public async Task An_empty_cell_that_is_named_as_null_is_omitted_only_if_its_JSON_property_takes_no_null()
+    {
+        string topic = await sluice.Cluster.NewTopicAsync();
+        sluice.Run($"schema register {topic}-value -",
+            """{"type":"object","properties":{"x":{"type":["integer","null"]},"y":{"type":"integer"}},"required":["x"]}""");
+
+        sluice.Run(["topic", "import", topic, "--format", "csv", "--encode", "--null", ""], "id,x,y\n1,,\n");
+
+        Assert.Equal("{\"id\":1,\"x\":null}\n", sluice.Run($"consume {topic} --decode").Out);
+    }
+
     [Fact]
     public async Task The_word_null_stays_a_text_until_it_is_named()
     {

@@ -90,9 +90,11 @@ internal sealed class AvroSchema(AvroType root) : ParsedSchema
 
     internal override ColumnType FindColumnType(string field, ReadOnlySpan<int> messagePath)
     {
-        AvroType? type = WithoutNull(Root.Element ?? Root.Fields.GetValueOrDefault(field)?.Type);
+        AvroType? declared = Root.Element ?? Root.Fields.GetValueOrDefault(field)?.Type;
+        bool takesNull = declared is { Kind: AvroKind.Union } && declared.Branches.Any(branch => branch.Kind == AvroKind.Null);
+        AvroType? type = WithoutNull(declared);
         AvroType? scalar = type is { Kind: AvroKind.Array } ? WithoutNull(type.Element) : type;
-        return new(KindOf(scalar), IsList: type is { Kind: AvroKind.Array }, (scalar?.Logical as TimeType)?.FractionDigits);
+        return new(KindOf(scalar), IsList: type is { Kind: AvroKind.Array }, (scalar?.Logical as TimeType)?.FractionDigits, takesNull);
     }
 
     /// <summary>Returns null for a union that has several other types.</summary>

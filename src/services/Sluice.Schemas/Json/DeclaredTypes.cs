@@ -16,7 +16,13 @@ internal sealed class DeclaredTypes(string? property)
         _ => TextFit.Mixed,
     };
 
-    public ColumnKind FindKind(Subschema root) => (Find(root, property) & ~JsonTypes.Null) switch
+    public ColumnType FindColumnType(Subschema root)
+    {
+        JsonTypes types = Find(root, property);
+        return new(KindOf(types), TakesNull: types != JsonTypes.Any && types.HasFlag(JsonTypes.Null));
+    }
+
+    private static ColumnKind KindOf(JsonTypes types) => (types & ~JsonTypes.Null) switch
     {
         JsonTypes.String => ColumnKind.Text,
         JsonTypes.Boolean => ColumnKind.Boolean,

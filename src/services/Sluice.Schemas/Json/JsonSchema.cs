@@ -72,5 +72,5 @@ internal sealed class JsonSchema(JsonTree tree, Subschema root) : ParsedSchema
     internal override TextFit FindFit(string? field, ReadOnlySpan<int> messagePath) => new DeclaredTypes(field).FindFit(Root);
 
     internal override ColumnType FindColumnType(string field, ReadOnlySpan<int> messagePath) =>
-        new(new DeclaredTypes(field).FindKind(Root));
+        new DeclaredTypes(field).FindColumnType(Root);
 }

@@ -236,7 +236,10 @@ internal sealed partial class CsvRecordReader(ImportForm form)
                     json.WriteString(_names[i], "");
                     continue;
                 }
-                if (_cells[i].IsEmpty && _fits[i] != TextFit.Text) continue;
+
+                // A field that is left out gets its default value, which must not replace a null.
+                bool isNull = _types[i].TakesNull && _database.IsNullMark(_cells[i].Span);
+                if (_cells[i].IsEmpty && _fits[i] != TextFit.Text && !isNull) continue;
                 json.WritePropertyName(_names[i]);
                 if (_database.TryWrite(json, _cells[i].Span, _names[i], _types[i])) continue;
                 if (_fits[i] is TextFit.Text or TextFit.OptionalText) json.WriteStringValue(_cells[i].Span);
