@@ -56,6 +56,23 @@ public sealed class LakeCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_second_process_with_another_table_is_refused_while_the_first_runs()
+    {
+        await using TestCluster cluster = await StartAsync();
+        string[] second = [.. Pipe[..^1], $"{_lake.Folder}.other", "--until-caught-up"];
+        await SendAsync(cluster, "a");
+        await using var first = new RunningPipe(cluster, [.. Pipe, "--every", "10ms", "--interval", "50ms"]);
+        await first.SaysAsync("Moved 1 record");
+
+        await RunningPipe.ExpectAsync(cluster, [.. second, "--dry-run"], 1, "to another place", "Choose another name");
+        await RunningPipe.ExpectAsync(cluster, second, 1, "to another place");
+        await RunningPipe.ExpectAsync(cluster, [.. Pipe[..^1], $"{_lake.Folder}/", "--dry-run"], 0);
+
+        await first.StopAsync();
+        await RunningPipe.ExpectAsync(cluster, second, 0, "Moved 1 record");
+    }
+
+    [Fact]
     public async Task An_export_filters_Protobuf_as_it_is_shown_and_stores_its_zeros_under_the_declared_names()
     {
         await using TestCluster cluster = await StartAsync();

@@ -45,7 +45,8 @@ internal sealed class PipeToLake : SinkCommand
         {
             // After its start, the pipe waits out each failure of the store, because a full disk or an expired login passes too.
             await RunSinkAsync(
-                run, pipe, target.Url, (topic, _) => LakeSink.OpenAsync(pipe, target, topic.Name), static e => (e as IOException)?.Message);
+                run, pipe, target.Url, (topic, _) => LakeSink.OpenAsync(pipe, target, topic.Name), static e => (e as IOException)?.Message,
+                place: target.Url.TrimEnd('/'));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

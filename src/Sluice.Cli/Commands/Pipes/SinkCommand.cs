@@ -36,10 +36,10 @@ internal abstract class SinkCommand(string kind, string description) : PipeComma
     /// <param name="place">See <see cref="SinkIdentity.Place"/>.</param>
     protected async Task RunSinkAsync(
         CommandRun run, PipeContext pipe, string target, Func<SinkTopic, SinkOptions, Task<ISink>> openSink,
-        Func<Exception, string?> describeOutage, string? place = null)
+        Func<Exception, string?> describeOutage, string place)
     {
         (FieldFormat keys, FieldFormat values) = (_decoding.ReadKeys(run) ?? DefaultKeys, _decoding.ReadValues(run) ?? FieldFormat.Auto);
-        SinkIdentity? identity = place is null ? null : new(pipe.Name, run.Get(_topic)!, place);
+        var identity = new SinkIdentity(pipe.Name, run.Get(_topic)!, place);
         SetDefaults(run.ChooseCluster().Properties, identity);
         await using KafkaClient client = await ConnectAsync<ConsumerConfig>(run, pipe);
         string topic = (await client.Admin.FindTopicAsync(run.Get(_topic)!)).Name;
@@ -62,9 +62,9 @@ internal abstract class SinkCommand(string kind, string description) : PipeComma
         run.Say($"Would store up to {HumanText.FormatCount(records, "record")} now. Nothing was changed.");
     }
 
-    private static void SetDefaults(ClientProperties properties, SinkIdentity? identity)
+    private static void SetDefaults(ClientProperties properties, SinkIdentity identity)
     {
-        if (identity is not null) properties.SetDefault("client.id", identity.ClientId);
+        properties.SetDefault("client.id", identity.ClientId);
 
         // Small fetches keep the memory low, however many partitions there are.
         if (!properties.Values.ContainsKey("max.partition.fetch.bytes")) properties.SetDefault("fetch.max.bytes", $"{1 << 20}");

@@ -9,7 +9,7 @@ namespace Sluice.Pipes.Sinks;
 /// </summary>
 /// <param name="Pipe">The pipe's name.</param>
 /// <param name="Topic">The topic.</param>
-/// <param name="Place">Is the same for all processes that share the stored positions, however they reach them.</param>
+/// <param name="Place">Names where the positions are stored: a database, or the URL of a table in a lake.</param>
 internal sealed record SinkIdentity(string Pipe, string Topic, string Place)
 {
     public string ClientId => Prefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Place)), 0, 4);
