@@ -69,7 +69,7 @@ public sealed class LakeCommandTests : IDisposable
         await RunningPipe.ExpectAsync(cluster, [.. Pipe[..^1], $"{_lake.Folder}/", "--dry-run"], 0);
 
         await first.StopAsync();
-        await RunningPipe.ExpectAsync(cluster, second, 0, "Moved 1 record");
+        await RunningPipe.ExpectAsync(cluster, second, 0, "in\t1\t0\t0");
     }
 
     [Fact]
