@@ -1,4 +1,5 @@
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Journal;
 using Sluice.Storage.Logs;
@@ -38,6 +39,23 @@ public sealed class JournalFirstWriteTests : JournaledLog
             Assert.Equal(LogFixture.TopicId, new PartitionMetadataFile(image, Log.State.TopicIdPath).Read());
             Assert.Equal("xy", Start(image));
         });
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100)]
+    public void A_topic_id_whose_flush_has_failed_is_durable_after_the_replay(int minFoldersToFlushAll)
+    {
+        BeginNewFolder();
+        Disk.MinFoldersToFlushAll = minFoldersToFlushAll;
+        Share("x");
+        Disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 1, new DiskFault(DiskFailure.Io), PartitionMetadataFile.Name);
+        Assert.Throws<DiskException>(new PartitionMetadataFile(Disk, Log.State.TopicIdPath).FlushAgain);
+        Disk.Kill();
+
+        using (var started = new LogFixture(disk: Disk)) new JournalReplay(started.Directory).Run();
+
+        Assert.Equal(LogFixture.TopicId, new PartitionMetadataFile(CutPower(), Log.State.TopicIdPath).Read());
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class JournalReplayStepTests : JournaledLog
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_new_folder_is_made_once_and_a_topic_id_that_exists_is_not_written_again(bool isNew)
+    public void A_new_folder_is_made_once_and_a_topic_id_that_exists_is_not_deleted(bool isNew)
     {
         if (isNew) BeginNewFolder();
         Share("x");

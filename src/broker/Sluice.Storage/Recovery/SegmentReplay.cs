@@ -218,17 +218,20 @@ internal sealed class SegmentReplay(
     /// <summary>Writes even bytes that the segment seems to have, because after a failed flush only the page cache may.</summary>
     private void Write(in StoredEntry entry)
     {
-        if (ReplayedBytes == 0 && _isFolderNew)
-        {
-            directory.Disk.CreateDirectory(_folder);
-            if (_lacksTopicId && !address.TopicId.IsZero) TopicIdFile.WriteUnsynced(address.TopicId);
-            directory.Disk.Open($"{_folder}/{_name}", DiskOpenMode.OpenOrCreate).Dispose();
-        }
-
+        if (ReplayedBytes == 0 && _isFolderNew) WriteFolder();
         using FileLease segment = OpenSegment();
         new RoomMakingFile(segment.File, directory.Space).WriteAt(entry.Header.Position, BufferOf(entry));
         ReplayedBytes += entry.Header.Length;
         EndOffset = Math.Max(EndOffset, entry.Header.EndOffset);
+    }
+
+    /// <summary>The entries also stand in for the flush of the topic id, so an id that seems to be there is written again too.</summary>
+    private void WriteFolder()
+    {
+        directory.Disk.CreateDirectory(_folder);
+        if (!_lacksTopicId) TopicIdFile.WriteAgain();
+        else if (!address.TopicId.IsZero) TopicIdFile.WriteUnsynced(address.TopicId);
+        directory.Disk.Open($"{_folder}/{_name}", DiskOpenMode.OpenOrCreate).Dispose();
     }
 
     /// <summary>
