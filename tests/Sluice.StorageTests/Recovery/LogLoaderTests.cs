@@ -137,6 +137,22 @@ public sealed class LogLoaderTests
         Assert.Equal((isWritten, true), (log.Changes.All.Contains("Write partition.metadata"), log.State.TopicIdIsUnsynced));
     }
 
+    /// <summary>Retention relies on this snapshot when it deletes the segments before it.</summary>
+    [Theory]
+    [InlineData("killed 4", true, true)]
+    [InlineData("killed 4", false, false)]
+    [InlineData("killed 5", true, false)]
+    [InlineData("closed", true, false)]
+    public void A_snapshot_that_no_flush_is_known_to_have_covered_is_written_again_for_the_next(string steps, bool flushes, bool isWritten)
+    {
+        using var stopped = new StoppedLog(steps);
+        stopped.Opening = stopped.Opening with { FlushesRecovered = flushes };
+
+        using var log = new StartedLog(stopped);
+
+        Assert.Equal(isWritten, log.Changes.All.Contains("Write 4.snapshot"));
+    }
+
     [Theory]
     [InlineData(Plain)]
     [InlineData("0 1|")]

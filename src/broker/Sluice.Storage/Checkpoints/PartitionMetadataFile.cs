@@ -58,8 +58,7 @@ internal sealed class PartitionMetadataFile(IDisk disk, string path)
     internal void WriteAgain()
     {
         using IDiskFile file = disk.Open(Path, DiskOpenMode.ReadWrite);
-        byte[] content = new byte[file.Length];
-        file.WriteAt(0, content.AsSpan(0, file.ReadAt(0, content)));
+        file.WriteAgain(0);
     }
 
     private static byte[] Content(Uuid topicId)

@@ -32,6 +32,13 @@ internal interface IDiskFile : IFileSource, IDisposable
     /// </summary>
     void FlushAgain(long position)
     {
+        WriteAgain(position);
+        Flush();
+    }
+
+    /// <summary>The first half of <see cref="FlushAgain"/>, for a file that is flushed later.</summary>
+    void WriteAgain(long position)
+    {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(1 << 20);
         try
         {
@@ -41,8 +48,6 @@ internal interface IDiskFile : IFileSource, IDisposable
         {
             ArrayPool<byte>.Shared.Return(buffer);
         }
-
-        Flush();
     }
 
     /// <summary>Returns true if any page of a range is in the page cache, or if the system cannot tell.</summary>

@@ -23,6 +23,13 @@ internal static class ProducerSnapshots
         state.DirectoryIsDirty = true;
     }
 
+    /// <summary>Lets the next flush write a snapshot, even if the flush of an earlier process has failed.</summary>
+    public static void WriteAgain(LogState state, long offset)
+    {
+        using IDiskFile file = state.Directory.Disk.Open(PathOf(state, offset), DiskOpenMode.ReadWrite);
+        file.WriteAgain(0);
+    }
+
     public static void WriteDurably(LogState state, long offset, byte[] bytes) =>
         AtomicFile.Write(state.Directory.Disk, PathOf(state, offset), bytes);
 

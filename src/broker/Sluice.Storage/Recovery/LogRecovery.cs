@@ -189,7 +189,13 @@ internal sealed class LogRecovery(LogState state, LogFacts facts, long epochsEnd
 
     private void ScanFrom(int first)
     {
-        ScannedFrom = state.IndexedEnd = _segments[first].BaseOffset;
+        long from = _segments[first].BaseOffset;
+        ScannedFrom = state.IndexedEnd = from;
+
+        // The scan makes the later snapshots anew. This one is flushed with the first records of its segment, which may have failed.
+        bool mayHaveFailedFlush = facts is { Opening.FlushesRecovered: true, IsClean: false } && facts.RecoveryPoint <= from;
+        if (mayHaveFailedFlush && facts.Snapshots.Contains(from) && ProducerSnapshots.IsValid(state, from))
+            ProducerSnapshots.WriteAgain(state, from);
         bool mustFlush = _isRestored; // the next start does not know that it was restored
         for (int i = first; i < _segments.Count; i++)
         {
