@@ -11,11 +11,16 @@ namespace Sluice.Cli.Engines.ReplicationFactors;
 /// </summary>
 internal sealed class ReplicationFactorChange
 {
+    /// <summary>More plans than this mean that somebody else keeps changing the same partitions.</summary>
+    private const int MaxPlans = 4;
+
     private readonly BalancedCluster _cluster;
     private readonly ClusterState _state;
+    private readonly IReadOnlyDictionary<string, int>? _newMinimums;
 
-    private ReplicationFactorChange(BalancedCluster cluster, ClusterState state, ReplicationFactorPlan plan) =>
-        (_cluster, _state, Plan) = (cluster, state, plan);
+    private ReplicationFactorChange(
+        BalancedCluster cluster, ClusterState state, ReplicationFactorPlan plan, IReadOnlyDictionary<string, int>? newMinimums) =>
+        (_cluster, _state, Plan, _newMinimums) = (cluster, state, plan, newMinimums);
 
     public ReplicationFactorPlan Plan { get; }
 
@@ -62,10 +67,21 @@ internal sealed class ReplicationFactorChange
     {
         if (IsEmpty) return;
         using IDisposable waiting = reporter.WaitFor("the replicas to be copied");
-        var superseded = await new ClusterBalancer(_cluster, bar, reporter, stop).RunAsync(_state.UnderWay, Plan.Moves, rate);
-        bar.Clear();
-        if (superseded.Count == 0) return;
-        throw new CommandFailedException($"{BalanceReport.DescribeSuperseded(superseded)}\nRun the same command again for a new plan.");
+        ReplicationFactorChange change = this;
+        for (int plans = 1; ; plans++)
+        {
+            var balancer = new ClusterBalancer(_cluster, bar, reporter, stop);
+            IReadOnlyList<TrackedMove> superseded = await balancer.RunAsync(change._state.UnderWay, change.Plan.Moves, rate);
+            bar.Clear();
+            if (superseded.Count == 0) return;
+            if (plans == MaxPlans)
+            {
+                throw new CommandFailedException(
+                    $"{BalanceReport.DescribeSuperseded(superseded)}\nRun the same command again for a new plan.");
+            }
+            reporter.Say($"Planning again for {HumanText.FormatCount(superseded.Count, "partition")} that moved in the meantime.");
+            change = await PlanAgainAsync(superseded);
+        }
     }
 
     private static async Task<ReplicationFactorChange> PlanAsync(
@@ -74,7 +90,19 @@ internal sealed class ReplicationFactorChange
         var plan = await ReplicationFactorPlan.ReadAsync(
             cluster.Admin, state, factorOf, newMinimums ?? new Dictionary<string, int>(), CancellationToken.None);
         return plan.Obstacle is null
-            ? new ReplicationFactorChange(cluster, state, plan)
+            ? new ReplicationFactorChange(cluster, state, plan, newMinimums)
             : throw CommandFailedException.Refusal(plan.Obstacle);
+    }
+
+    /// <summary>
+    /// Plans for partitions that were moved before their turn, usually by the controller, which fills new brokers by itself. The others are
+    /// left out, because a broker may not have heard yet that they are done.
+    /// </summary>
+    private async Task<ReplicationFactorChange> PlanAgainAsync(IEnumerable<TrackedMove> superseded)
+    {
+        Dictionary<TopicPartition, int> factors = superseded.ToDictionary(static one => one.Partition, static one => one.Move.To.Length);
+        ClusterState state = await ClusterState.ReadAsync(_cluster, leaving: []);
+        state = state with { UnderWay = [.. state.UnderWay.Where(move => factors.ContainsKey(move.Partition))] };
+        return await PlanAsync(_cluster, state, one => factors.GetValueOrDefault(one.Partition, one.Replicas.Length), _newMinimums);
     }
 }
