@@ -137,6 +137,7 @@ internal sealed class VoterSimulation : IDisposable
     /// <summary>A voter dies for good, while a node that could replace it is drained if there are enough others.</summary>
     private void LoseVoter()
     {
+        StepUntil(() => Nodes.Leader is not null); // A demoted controller may be resigning just now.
         int[] voters = _cluster.Voters;
         if (Nodes.Size > 4 && Nodes.Members.FirstOrDefault(one => !voters.Contains(one.Id)) is { } spare)
         {
