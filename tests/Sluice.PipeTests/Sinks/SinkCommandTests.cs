@@ -1,4 +1,5 @@
 using Sluice.Cli.Support.Terminals;
+using Sluice.Pipes.Sinks;
 using Sluice.PipeTests.Lake;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
@@ -14,6 +15,8 @@ public sealed class SinkCommandTests : IAsyncLifetime
     private TestCluster _cluster = null!;
 
     private string[] Pipe => ["pipe", "to-lake", "p", "--topic", "in", "--url", _lake.Folder];
+
+    private string ClientId => new SinkIdentity("p", "in", $"file:///{_lake.Folder.TrimStart('/')}").ClientId;
 
     public async ValueTask InitializeAsync() =>
         _cluster = await TestCluster.StartAsync(static options => options.Topic("in", partitions: 2).LeapOverIdleTime = false);
@@ -79,7 +82,7 @@ public sealed class SinkCommandTests : IAsyncLifetime
         await pipe.UntilAsync(() => Task.FromResult(fetch.IsCompleted), step: TimeSpan.Zero);
 
         Assert.True(join.IsCompleted, "The sink uses the classic protocol.");
-        Assert.Equal("sluice-pipe.p", (await join).ClientId);
+        Assert.Equal(ClientId, (await join).ClientId);
         Assert.Equal(sessionMs, (await join).ReadBody<JoinGroupRequest>().SessionTimeoutMs);
         Assert.Equal(hasSmallFetches, (await fetch).ReadBody<FetchRequest>().MaxBytes <= 1 << 20);
     }
@@ -87,7 +90,7 @@ public sealed class SinkCommandTests : IAsyncLifetime
     [Fact]
     public async Task Ctrl_C_stops_a_pipe_that_has_not_reached_its_cluster_yet()
     {
-        FaultGate greeting = _cluster.Faults.On(ApiKey.ApiVersions).FromClient("sluice-pipe.p").Times(int.MaxValue).Hold();
+        FaultGate greeting = _cluster.Faults.On(ApiKey.ApiVersions).FromClient(ClientId).Times(int.MaxValue).Hold();
         await using var pipe = new RunningPipe(_cluster, Pipe);
         await pipe.UntilAsync(() => Task.FromResult(greeting.Entered.IsCompleted), step: TimeSpan.Zero);
 
@@ -101,7 +104,7 @@ public sealed class SinkCommandTests : IAsyncLifetime
     {
         const int NextCheckMs = 250;
         var clock = new StillClock();
-        FaultGate greeting = _cluster.Faults.On(ApiKey.ApiVersions).FromClient("sluice-pipe.p").Hold();
+        FaultGate greeting = _cluster.Faults.On(ApiKey.ApiVersions).FromClient(ClientId).Hold();
         await using var pipe = new RunningPipe(_cluster, Pipe, waits: new Waits(TextWriter.Null, clock));
         await pipe.UntilAsync(() => Task.FromResult(greeting.Entered.IsCompleted), step: TimeSpan.Zero);
         Assert.True(clock.HasTimerIn(NextCheckMs));
