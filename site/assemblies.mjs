@@ -10,7 +10,8 @@ const withoutReference = ["Sluice.Confluent", "Sluice.Confluent.SchemaRegistry"]
 const common = ["Sluice.Protocol", "Sluice.Protocol.Messages"];
 
 export function stageAssemblies() {
-  const packages = readdirSync("src/packages").filter(name => !withoutReference.includes(name));
+  const folders = readdirSync("src/packages", { withFileTypes: true }).filter(entry => entry.isDirectory());
+  const packages = folders.map(folder => folder.name).filter(name => !withoutReference.includes(name));
   const documented = [...packages, ...common];
   const references = [];
   for (const name of documented) {
