@@ -16,11 +16,13 @@ internal sealed class ReplicationFactorChange
 
     private readonly BalancedCluster _cluster;
     private readonly ClusterState _state;
+    private readonly Func<PlannedPartition, int> _factorOf;
     private readonly IReadOnlyDictionary<string, int>? _newMinimums;
 
     private ReplicationFactorChange(
-        BalancedCluster cluster, ClusterState state, ReplicationFactorPlan plan, IReadOnlyDictionary<string, int>? newMinimums) =>
-        (_cluster, _state, Plan, _newMinimums) = (cluster, state, plan, newMinimums);
+        BalancedCluster cluster, ClusterState state, ReplicationFactorPlan plan, Func<PlannedPartition, int> factorOf,
+        IReadOnlyDictionary<string, int>? newMinimums) =>
+        (_cluster, _state, Plan, _factorOf, _newMinimums) = (cluster, state, plan, factorOf, newMinimums);
 
     public ReplicationFactorPlan Plan { get; }
 
@@ -90,7 +92,7 @@ internal sealed class ReplicationFactorChange
         var plan = await ReplicationFactorPlan.ReadAsync(
             cluster.Admin, state, factorOf, newMinimums ?? new Dictionary<string, int>(), CancellationToken.None);
         return plan.Obstacle is null
-            ? new ReplicationFactorChange(cluster, state, plan, newMinimums)
+            ? new ReplicationFactorChange(cluster, state, plan, factorOf, newMinimums)
             : throw CommandFailedException.Refusal(plan.Obstacle);
     }
 
@@ -100,9 +102,11 @@ internal sealed class ReplicationFactorChange
     /// </summary>
     private async Task<ReplicationFactorChange> PlanAgainAsync(IEnumerable<TrackedMove> superseded)
     {
-        Dictionary<TopicPartition, int> factors = superseded.ToDictionary(static one => one.Partition, static one => one.Move.To.Length);
+        HashSet<TopicPartition> moved = [.. superseded.Select(static move => move.Partition)];
         ClusterState state = await ClusterState.ReadAsync(_cluster, leaving: []);
-        state = state with { UnderWay = [.. state.UnderWay.Where(move => factors.ContainsKey(move.Partition))] };
-        return await PlanAsync(_cluster, state, one => factors.GetValueOrDefault(one.Partition, one.Replicas.Length), _newMinimums);
+        state = state with { UnderWay = [.. state.UnderWay.Where(move => moved.Contains(move.Partition))] };
+        return await PlanAsync(
+            _cluster, state, partition => moved.Contains(partition.Partition) ? _factorOf(partition) : partition.Replicas.Length,
+            _newMinimums);
     }
 }
