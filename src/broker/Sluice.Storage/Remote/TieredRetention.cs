@@ -71,7 +71,7 @@ internal static class TieredRetention
         }
         catch (DiskException e)
         {
-            state.Directory.TakeOffline(e);
+            state.OnFileFailed(e);
             return 0;
         }
     }
