@@ -42,6 +42,21 @@ public sealed class FutureLogTests
     }
 
     [Fact]
+    public void A_move_whose_copy_somebody_deletes_fails_and_leaves_the_target_directory_online()
+    {
+        using var moving = new MovingLog(_disk, new LogHistory());
+        moving.Append(20);
+        FutureLog copy = moving.BeginMove();
+        _disk.DeleteDirectory(copy.Path);
+
+        Assert.False(moving.Move(copy));
+
+        Assert.False(copy.Target.IsOffline);
+        Assert.True(moving.Move(moving.BeginMove()));
+        moving.Check();
+    }
+
+    [Fact]
     public void A_log_can_be_moved_back()
     {
         using var moving = new MovingLog(_disk, new LogHistory());

@@ -104,8 +104,8 @@ internal sealed class FutureLog
     }
 
     /// <summary>
-    /// Ends the move, because the log is to stay where it is. Returns the folder of the copy, which can be deleted. Returns null if a disk
-    /// has failed: then the next start tries again.
+    /// Ends the move, because the log is to stay where it is. Returns the folder of the copy, which can be deleted. Returns null if the
+    /// copy is gone, or if a disk has failed: then the next start tries again.
     /// </summary>
     public PendingDeletion? Discard()
     {
@@ -120,7 +120,7 @@ internal sealed class FutureLog
         }
         catch (DiskException failure)
         {
-            Target.TakeOffline(failure);
+            OnTargetFailed(failure);
             return null;
         }
     }
@@ -257,8 +257,15 @@ internal sealed class FutureLog
         bool isOfTarget = $"{failure.Path}/".StartsWith($"{Target.Path}/", StringComparison.Ordinal);
         if (!isOfTarget && HasDropped(_copies[^1].Source)) return MoveStep.Continue;
         if (!isOfTarget) _state.OnFileFailed(failure);
-        else if (failure.Failure != DiskFailure.Full) Target.TakeOffline(failure);
+        else if (failure.Failure != DiskFailure.Full) OnTargetFailed(failure);
         return Fail(failure.Message);
+    }
+
+    /// <summary>If somebody has deleted the unfinished copy, only the move fails: the disk is sound, and the original is intact.</summary>
+    private void OnTargetFailed(DiskException failure)
+    {
+        bool isOfCopy = $"{failure.Path}/".StartsWith($"{Path}/", StringComparison.Ordinal);
+        if (failure.Failure != DiskFailure.NotFound || !isOfCopy) Target.TakeOffline(failure);
     }
 
     /// <summary>True if the log has deleted, replaced or cut a segment while it was being copied.</summary>

@@ -59,6 +59,7 @@ internal sealed class RemoteLogAuxState
     {
         if (Offset <= _state.LogEndOffset) return;
         JournalTicket.Revoke(_state, isDeleted: false);
+        LostFiles.SuspectIfShort(_state, _state.Segments.Count - 1);
         LogClose.FlushFolder(_state); // no flush follows if the leader has no newer records
         ProducerSnapshots.WriteDurably(_state, Offset, _snapshot);
         _state.Inventory.DropResumePointAfter(0);

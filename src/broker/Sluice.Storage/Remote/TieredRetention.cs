@@ -1,3 +1,4 @@
+using Sluice.Storage.Corruption;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
@@ -49,7 +50,7 @@ internal static class TieredRetention
                 (snapshot, remote.WantedSnapshot) = (remote.WantedSnapshot, null);
             }
 
-            if (snapshot is { } offset && state.Segments.HasBase(offset)) EnsureSnapshot(state, offset);
+            if (snapshot is { } offset && state.Segments.HasBase(offset)) TryEnsureSnapshot(state, offset);
         }
         catch (DiskException e)
         {
@@ -64,8 +65,7 @@ internal static class TieredRetention
         try
         {
             int count = Math.Min(CountDue(state, nowMs), state.Segments.FloorIndex(copiedEnd));
-            if (count <= 0) return 0;
-            EnsureSnapshot(state, state.Segments[count].BaseOffset);
+            if (count <= 0 || !TryEnsureSnapshot(state, state.Segments[count].BaseOffset)) return 0;
             LogRetention.DeleteFirst(state, count, areCopied: true);
             return count;
         }
@@ -85,13 +85,26 @@ internal static class TieredRetention
         ? LogRetention.Count(state, settings.ForLocalSegments(), state.HighWatermark, nowMs).Total
         : 0;
 
-    private static void EnsureSnapshot(LogState state, long offset)
+    /// <summary>
+    /// Returns false if the snapshot is missing, and earlier segments must be repaired first. A snapshot outlives those segments, so the
+    /// producers and transactions of their damaged batches would be forgotten for good.
+    /// </summary>
+    private static bool TryEnsureSnapshot(LogState state, long offset)
     {
-        if (ProducerSnapshots.IsValid(state, offset)) return;
+        if (ProducerSnapshots.IsValid(state, offset)) return true;
+        if (HasDamageBefore(state, offset)) return false;
         ProducerStates producers = LogTruncation.LoadProducers(state, offset);
         byte[] bytes = ProducerSnapshot.Write(producers.Entries);
         producers.Release();
+        if (HasDamageBefore(state, offset)) return false; // the replay has found some
         ProducerSnapshots.WriteDurably(state, offset, bytes);
+        return true;
+    }
+
+    private static bool HasDamageBefore(LogState state, long offset)
+    {
+        using var held = state.Lock.EnterScope();
+        return state.Segments.FindIndex(segment => segment.BaseOffset < offset && segment.Health != SegmentHealth.Sound) >= 0;
     }
 
     private static void Advance(LogState state, long offset)
