@@ -30,7 +30,7 @@ internal sealed class TieredReplicas(ClusterWorld world)
             throw new ViolationException("needless-repair", alarm);
         world.Damage.OnHarmed();
         Uuid topicId = world.NewestImage!.Topics.Find(name.Topic)!.Id;
-        bool isStored = HasStoredSegment(name, topicId);
+        bool isStored = HasStoredSegment(name, topicId, logStart: before.Max(static log => log.LogStartOffset));
         foreach (SteppedMember member in world.Cluster.Members) member.Kill();
         foreach (SteppedMember broker in world.Brokers) Recreate(broker, name, topicId);
         breakStore();
@@ -96,11 +96,12 @@ internal sealed class TieredReplicas(ClusterWorld world)
         }
     }
 
-    private bool HasStoredSegment(TopicPartition name, Uuid topicId)
+    /// <summary>A segment whose records were all deleted doesn't count, although its objects may still be there.</summary>
+    private bool HasStoredSegment(TopicPartition name, Uuid topicId, long logStart)
     {
         string folder = $"/{name.Topic}-{topicId}-{name.Partition}/";
-        return world.Cluster.Store.Objects.Keys.Any(key =>
-            key.Contains(folder, StringComparison.Ordinal) && key.EndsWith(ObjectNames.Done, StringComparison.Ordinal));
+        return world.Cluster.Store.Objects.Keys.Any(key => key.Contains(folder, StringComparison.Ordinal)
+            && SegmentName.Parse(Path.GetFileName(key), ObjectNames.Done)?.EndOffset > logStart);
     }
 
     private void AcceptLoss(TopicPartition name)
