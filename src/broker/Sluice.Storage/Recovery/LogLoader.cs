@@ -30,6 +30,7 @@ internal sealed class LogLoader(LogState state, LogOpenState opening, long nowMs
         if (tiered is not null) listing = state.Directory.Disk.List(state.Path);
 
         var facts = new LogFacts(state, opening, asLeft ?? [], listing, tiered?.LocalStart ?? 0);
+        tiered ??= LocalStartFile.RecoverIfLost(state, facts.Inventory, isClean: facts.Shutdown == RecoveryRules.Shutdown.Clean);
         (state.LogStartOffset, state.CleanerOffset) = (facts.LogStartOffset, Math.Max(0, opening.CleanerOffset));
         foreach ((long offset, SegmentFound files) in facts.Files.Where(static files => files.Value.LogBytes >= 0))
             state.Segments.Add(new LogSegment(state.Directory, state.Path, offset, in files));

@@ -1,4 +1,5 @@
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Corruption;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
@@ -57,6 +58,30 @@ internal sealed class LocalStartFile
     }
 
     /// <summary>
+    /// For a log that is being opened without the file and its guard: writes both again if they were lost, and otherwise returns null.
+    /// A clean shutdown leaves leader epochs that begin exactly at the log start. After a crash, they may be older than the last retention.
+    /// </summary>
+    internal static LocalStartFile? RecoverIfLost(LogState state, InventoryFile inventory, bool isClean)
+    {
+        if (!state.Settings.IsTiered || !isClean || inventory.StartOffset == 0) return null;
+        EpochEntry[] epochs;
+        try
+        {
+            epochs = [.. state.EpochFile.Read()];
+        }
+        catch (CheckpointFormatException)
+        {
+            return null;
+        }
+
+        bool areAsClosed = inventory.Closed?.EpochSum == InventoryFile.SumOf(epochs);
+        if (!areAsClosed || epochs is not [var first, ..] || first.StartOffset >= inventory.StartOffset) return null;
+        var file = new LocalStartFile(first.StartOffset, localStart: 0, []); // as if it were damaged, so that no segment is deleted
+        file.Write(state.Directory.Disk, state.Path);
+        return file;
+    }
+
+    /// <summary>
     /// Writer: writes or deletes the file, as the log needs it. The file must exist before any segment leaves the disk. Otherwise, the loss
     /// of the first one would move the log start, and its copy would be deleted.
     /// </summary>
@@ -69,11 +94,13 @@ internal sealed class LocalStartFile
         {
             Delete(state);
         }
-        else if (state.LocalStartFile?.LocalStart != state.Segments[0].BaseOffset)
+        else if (state.LocalStartFile?.LocalStart != state.Segments[0].BaseOffset || IsMissing(Name) || IsMissing(GuardName))
         {
             LocalStartFile file = Write(state, state.Segments[0].BaseOffset, keepsLogStart: true);
             using (state.Lock.EnterScope()) state.LocalStartFile = file;
         }
+
+        bool IsMissing(string name) => !state.Directory.Disk.FileExists($"{state.Path}/{name}");
     }
 
     /// <summary>Writer: durably writes the file for a log whose first segment will begin at <paramref name="localStart"/>.</summary>
