@@ -27,6 +27,7 @@ internal sealed class StartCheck(LogState state, LogFacts facts, LocalStartFile?
     public long Begin()
     {
         if (_file.IsOfOtherId) state.Directory.DiscardedInventories.Add($"{state.Partition}", _file, _segments, facts.LogStartOffset);
+        RemoveUnfinishedStart();
         CompareListed();
         foreach ((long baseOffset, _) in facts.Files.Where(static files => files.Value.LogBytes < 0)) ResolveOrphan(baseOffset);
         if (facts.Trust >= Trust.AllButStart) CheckUnlistedAborted();
@@ -72,6 +73,15 @@ internal sealed class StartCheck(LogState state, LogFacts facts, LocalStartFile?
         bool hasNewStart = facts.Trust >= Trust.AllButStart && !facts.IsClean && listed == 0 && _segments[0].BaseOffset > _file.StartOffset;
         bool isShorter = _file.Closed?.Active.EndOffset > state.LogEndOffset;
         state.Inventory.Continue(_file, fits: listed == _file.Segments.Count && !hasNewStart && !isShorter);
+    }
+
+    /// <summary>
+    /// A log that begins again at an earlier offset gets its new segment first, and the inventory names the new start last. If the node
+    /// ends in between, the empty segment stands for no lost records, and the log begins where it did.
+    /// </summary>
+    private void RemoveUnfinishedStart()
+    {
+        if (_segments.Count > 1 && _segments[0].SizeBytes == 0 && _segments[1].BaseOffset <= _file.StartOffset) state.DeleteSegment(0);
     }
 
     private void CompareListed()
