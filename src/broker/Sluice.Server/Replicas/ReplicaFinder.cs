@@ -110,7 +110,9 @@ internal sealed class ReplicaFinder(
             _kept.Add(partition);
             if (MayBeOutdated(partition))
             {
-                AddMissing(partition, needsRecovery: !_isClean);
+                // The folder is intact, so its checkpoints stay as they are. A higher watermark would stand for a lost record later.
+                LogOpenState known = _checkpoints.GetState(partition, Uuid.Zero, _isClean) with { CleanerOffset = 0 };
+                Missing.Add(new MissingReplica(partition, directory, known, NeedsRecovery: !_isClean));
                 services.Log.OutdatedFolderIgnored(entry.Path);
             }
             else
