@@ -10,6 +10,7 @@ internal sealed class DamageLedger
     private readonly List<SpoiltRange> _spoilt = [];
     private readonly Dictionary<(TopicPartition Partition, int Broker), (Uuid TopicId, long Offset)> _committed = [];
     private readonly HashSet<int> _forgetful = [];
+    private readonly Dictionary<int, bool> _hasWrongLogStarts = []; // false if only the files that verify them were harmed
     private readonly List<(int Broker, int Life, int Scrubs, byte[] Bytes)> _unchecked = [];
 
     /// <summary>True once any file was damaged.</summary>
@@ -82,6 +83,13 @@ internal sealed class DamageLedger
         return true;
     }
 
+    /// <summary>
+    /// Returns true if a broker's checkpoint of log starts may be harmed, or else a file that verifies it. With both, the broker can't tell
+    /// a changed digit from a deletion that Apache Kafka has carried out in this directory.
+    /// </summary>
+    public bool TryHarmLogStarts(int broker, bool isCheckpoint) =>
+        _hasWrongLogStarts.TryAdd(broker, isCheckpoint) || _hasWrongLogStarts[broker] == isCheckpoint;
+
     public void OnHarmed() => HasBegun = IsOpen = true;
 
     /// <summary>A running process may send a batch that it has written or checked before it changed.</summary>
@@ -102,6 +110,7 @@ internal sealed class DamageLedger
     {
         _spoilt.Clear();
         _forgetful.Clear();
+        _hasWrongLogStarts.Clear();
         (IsOpen, Loser, Scrubs) = (false, null, Scrubs + 1);
     }
 

@@ -167,6 +167,9 @@ internal sealed class FileDamage(ClusterWorld world, Prng random, LossGuard guar
     {
         if (AnyFile(files.Broker, files.Directory, static file => file.Name.Contains("-checkpoint", StringComparison.Ordinal)
             || file.Name == CleanShutdownFile.Name) is not { } name) return;
+        bool concernsLogStarts = name == InventoryId.FileName
+            || name.StartsWith(OffsetCheckpointFile.LogStartName, StringComparison.Ordinal);
+        if (concernsLogStarts && !Ledger.TryHarmLogStarts(files.Broker.Id, isCheckpoint: name == OffsetCheckpointFile.LogStartName)) return;
         bool isHarmless = name is OffsetCheckpointFile.LogStartName or OffsetCheckpointFile.CleanerName;
         if (!isHarmless && !Ledger.TryForget(files.Broker.Id)) return;
         ApplyAnywhere(files.Broker, $"{files.Directory}/{name}", harm);
