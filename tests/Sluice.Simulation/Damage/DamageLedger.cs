@@ -84,8 +84,8 @@ internal sealed class DamageLedger
     }
 
     /// <summary>
-    /// Returns true if a broker's checkpoint of log starts may be harmed, or else a file that verifies it. With both, the broker can't tell
-    /// a changed digit from a deletion that Apache Kafka has carried out in this directory.
+    /// Allows damage either to a broker's log start checkpoint or to the files that verify the checkpoint, and returns false for the other.
+    /// If both were damaged, the broker could not tell a changed digit from a log start that Apache Kafka has moved.
     /// </summary>
     public bool TryHarmLogStarts(int broker, bool isCheckpoint) =>
         _hasWrongLogStarts.TryAdd(broker, isCheckpoint) || _hasWrongLogStarts[broker] == isCheckpoint;
