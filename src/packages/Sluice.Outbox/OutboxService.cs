@@ -21,6 +21,8 @@ internal sealed class OutboxService(
     private readonly List<Task> _loops = [];
     private string? _loggedConflict;
 
+    private TimeSpan RenewalInterval => options.LeaseDuration / 4;
+
     /// <summary>Other hosted services may add events when they start, so the lease is read before that.</summary>
     public Task StartingAsync(CancellationToken cancellationToken) =>
         options.Cluster is { } cluster ? TryBrieflyAsync(cluster.ReadLeaseAsync, cancellationToken) : Task.CompletedTask;
@@ -40,7 +42,7 @@ internal sealed class OutboxService(
         var relay = new Relay(options, getProducer(), MaySend, metrics, log, isForRetries: false);
         var retries = new Relay(options, getProducer(), MaySend, metrics, log, isForRetries: true);
         options.TestClock?.OnRelayStarted(new EventTable(options), _stopping.Token);
-        Repeat("renew its lease", RenewLeaseAsync);
+        Repeat("renew its lease", RenewLeaseAsync, firstPause: _lease.IsHeld ? RenewalInterval : TimeSpan.Zero);
         Repeat("publish events", () => PublishAsync(relay));
         Repeat("publish failed events", () => RetryAsync(retries));
         Repeat("clean up the inbox", CleanUpAsync);
@@ -86,9 +88,10 @@ internal sealed class OutboxService(
 
     private bool MaySend() => _lease.IsHeld && !_stopping.IsCancellationRequested;
 
-    private void Repeat(string work, Func<Task> step) => _loops.Add(Task.Run(async () =>
+    private void Repeat(string work, Func<Task> step, TimeSpan firstPause = default) => _loops.Add(Task.Run(async () =>
     {
         Activity.Current = null; // Events must not join the trace that happened to start the host.
+        await PauseAsync(firstPause).ConfigureAwait(false);
         for (long failures = 0; !_stopping.IsCancellationRequested;)
         {
             try
@@ -134,7 +137,7 @@ internal sealed class OutboxService(
     private async Task RenewLeaseAsync()
     {
         if (await _lease.RenewAsync(_aborted.Token).ConfigureAwait(false)) poll.Wake();
-        await PauseAsync(options.LeaseDuration / 4).ConfigureAwait(false);
+        await PauseAsync(RenewalInterval).ConfigureAwait(false);
     }
 
     private async Task ClaimLeaseAsync(ClusterGuard cluster, CancellationToken cancellationToken)

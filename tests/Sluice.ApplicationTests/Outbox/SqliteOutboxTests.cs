@@ -39,6 +39,24 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
     }
 
     [Fact]
+    public async Task A_host_that_gets_the_lease_at_its_start_does_not_renew_it_at_once()
+    {
+        await using Shop shop = await OpenAsync();
+        await shop.StartAsync(options => options.RunRelay = false);
+        await shop.CommitAsync("a1");
+        await shop.ExecuteAsync($"""
+            create table renewals (owner text);
+            create trigger count_renewals after update on {shop.Prefix}_relay begin insert into renewals values (new.owner); end
+            """);
+
+        IHost relay = await shop.StartAsync();
+        Assert.Equal(["a1"], await shop.DrainAsync());
+        await relay.StopAsync();
+
+        Assert.Equal(0L, await shop.ExecuteAsync("select count(*) from renewals"));
+    }
+
+    [Fact]
     public async Task Clients_that_share_a_database_publish_to_their_own_clusters()
     {
         await using TestCluster other = await TestCluster.StartAsync(options => options.Topic("orders"));
